@@ -6,11 +6,12 @@ use cargo_metadata::MetadataCommand;
 use std::collections::BTreeSet;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 23] = [
+const LAYERS: [&str; 24] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
     "fencepost-resp",
+    "fencepost-disk",
     "fencepost-scenario",
     "fencepost-lock",
     "fencepost-sim",

@@ -7,7 +7,7 @@ use serde_json::Value;
 const LONG_HOLDS: &str = "[workload]\nhold = '1500ms'\n";
 
 /// The properties that break in the case's run.
-fn broken(bug: &str, rest: &str) -> String {
+pub fn broken(bug: &str, rest: &str) -> String {
     let output = toy(bug, rest).run("replay case/toy@0 --format json");
     assert!(output.code <= 1, "{}{}", output.stdout, output.stderr);
     let replay: Value =
@@ -15,16 +15,6 @@ fn broken(bug: &str, rest: &str) -> String {
     let reports = replay["verdicts"]["properties"].as_array().expect("there is a list of verdicts");
     let violated = reports.iter().filter(|report| report["verdict"].get("violated").is_some());
     violated.map(|report| report["property"].as_str().unwrap()).collect::<Vec<_>>().join(" ")
-}
-
-#[test]
-#[ignore = "needs tracing, python3"]
-fn a_power_cut_loses_what_was_not_synced_and_a_kill_does_not() {
-    let crash = |kind| format!("[[fault]]\nat = '2s'\n{kind} = {{ who = 'leader', restart-after = '10ms' }}");
-    assert!(broken("no-sync", &crash("power-cut")).contains("fencing"));
-    assert_eq!(broken("none", &crash("power-cut")), "");
-    assert_eq!(broken("no-sync", &crash("kill")), "");
-    assert!(broken("none", &format!("settings.keeps-data = false\n{}", crash("kill"))).contains("fencing"));
 }
 
 #[test]

@@ -1,5 +1,6 @@
 //! Tests real systems: a toy server with planted bugs, system files, the starter files, and the systems that ship.
 
+mod disk;
 mod earned;
 mod faults;
 mod files;

@@ -12,6 +12,28 @@ clock = time.time if bug == "wall-clock" else time.monotonic
 BAD_TOKEN = 8
 
 
+def replace_state(state):
+    with open(f"{folder}/new", "wb") as new:
+        new.write(state)
+        new.flush()
+        os.fsync(new.fileno())
+    os.rename(f"{folder}/new", f"{folder}/state")
+    if bug != "renames-without-sync":
+        os.fsync(os.open(folder, os.O_RDONLY))
+
+
+def save(file, state):
+    try:
+        if bug.startswith("renames"):
+            return replace_state(state)
+        os.pwrite(file, state, 0)
+        if bug != "no-sync":
+            os.fsync(file)
+    except OSError:
+        if bug != "renames-and-ignores-errors":
+            raise
+
+
 def serve():
     file = os.open(f"{folder}/state", os.O_RDWR | os.O_CREAT)
     token, ttl = json.loads(os.read(file, 64) or "[0, 0]")
@@ -31,9 +53,7 @@ def serve():
             is_done |= bug == "checks-too-early" and op == "acquire" and clock() < until - ttl + 0.005
             if is_done:
                 token, ttl = (token + 1, number) if op == "acquire" else (token, 0)
-                os.pwrite(file, json.dumps([token, ttl]).ljust(64).encode(), 0)
-                if bug != "no-sync":
-                    os.fsync(file)
+                save(file, json.dumps([token, ttl]).ljust(64).encode())
                 until = clock() + ttl
             connection.sendall(b"%d\n" % (token if is_done else 0))
 

@@ -2,12 +2,15 @@
 
 #![expect(clippy::disallowed_types, reason = "these tests are about code that uses them")]
 
+mod disk;
 mod like_tokio;
+mod old_plans;
 mod on_raft;
 mod on_tokio;
 mod openraft;
 mod ordinary_rust;
 mod protocol_only;
+mod tcp;
 mod template;
 
 use fencepost::Catalogue;
@@ -49,6 +52,17 @@ impl Trial {
         let run = self.run(0, true);
         let lines = run.history.iter().filter_map(|event| match &event.kind {
             Trace(Printed { process, line }) => Some(format!("{} {line}", run.roster.process(*process))),
+            _ => None,
+        });
+        lines.collect()
+    }
+
+    /// The lines that a run logs, without machines, levels and modules.
+    fn messages(&self, seed: u64) -> Vec<String> {
+        use fencepost::model::{EventKind::Trace, TraceEvent::Printed};
+        let run = self.run(seed, true);
+        let lines = run.history.iter().filter_map(|event| match &event.kind {
+            Trace(Printed { line, .. }) => Some(line.split_once(": ")?.1.to_owned()),
             _ => None,
         });
         lines.collect()

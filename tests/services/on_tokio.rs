@@ -4,7 +4,7 @@ use super::Trial;
 use fencepost::model::Finding;
 use fencepost::sim::Service;
 use fencepost_io::net::{TcpListener, TcpStream};
-use fencepost_io::{AcquireRequest, Acquired, Cluster, Extended, Grant, Lease, Lock, Refusal, Released, fs};
+use fencepost_io::{AcquireRequest, Acquired, Cluster, Extended, Grant, Lease, Lock, Refusal, Released};
 use std::io;
 use std::time::Duration;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -42,8 +42,15 @@ pub fn servers<F: Future<Output = io::Result<()>> + 'static>(
     fencepost_io::service(2, serve, |_| Idle)
 }
 
+/// Like [`servers`], but only the first runs `main`.
+pub fn server<F: Future<Output = io::Result<()>> + 'static>(
+    main: impl Fn() -> F + Copy + Send + Sync + 'static,
+) -> Service {
+    servers(move |_, index| async move { if index == 0 { main().await } else { Ok(()) } })
+}
+
 /// The log of the first run, without levels and modules.
-pub fn said(service: Service, scenario: &str) -> Vec<String> {
+fn said(service: Service, scenario: &str) -> Vec<String> {
     let short =
         |line: &String| format!("{}: {}", line.split(' ').next().unwrap(), line.split_once(": ").unwrap().1);
     Trial::of(service, scenario).log().iter().map(short).collect()
@@ -108,37 +115,8 @@ fn a_peer_sees_a_kill_at_once_and_a_power_cut_only_when_it_writes() {
             format!("[[fault]]\nat = '100ms'\n{fault} = {{ who = 'node-1', restart-after = '10ms' }}");
         said(service(), &[SECOND, &table].concat())
     };
-    assert_eq!(after("kill"), ["node-2: Some(Ok(0))", "node-2: Err(BrokenPipe) Ok(0)"]);
+    assert_eq!(after("kill"), ["node-2: Some(Ok(0))", "node-2: Ok(()) Ok(0)"]);
     assert_eq!(after("power-cut"), ["node-2: None", "node-2: Ok(()) Err(ConnectionReset)"]);
-}
-
-#[test]
-fn only_a_power_cut_loses_data_and_only_what_was_not_synced() {
-    let service = || {
-        servers(async |_, _| {
-            if let Ok(text) = fs::read_to_string("log").await {
-                assert_eq!(text, "synced, written");
-            }
-            if let Ok(text) = fs::read_to_string("safe").await {
-                assert_eq!(text, "synced", "must not be lost");
-            }
-            fs::write("safe", "synced").await?;
-            fs::File::open("safe").await?.sync_all().await?;
-            let mut log = fs::File::create("log").await?;
-            log.write_all(b"synced").await?;
-            log.sync_data().await?;
-            log.write_all(b", written").await
-        })
-    };
-    let trial = |fault| {
-        let table =
-            format!("[[fault]]\nat = '500ms'\n{fault} = {{ who = 'node-1', restart-after = '10ms' }}");
-        Trial::of(service(), &[SECOND, &table].concat())
-    };
-    assert_eq!(trial("kill").violations("well-behaved", 10), 0);
-    assert!(trial("power-cut").violations("well-behaved", 10) > 5);
-    let Finding::ServerPanicked(text) = trial("power-cut").finding() else { panic!() };
-    assert!(text.contains("left: \"synced"), "{text}");
 }
 
 #[test]
@@ -158,7 +136,9 @@ fn code_that_misbehaves_is_a_finding() {
         }
     });
     assert_eq!(finding(spins), Finding::Spun);
-    assert_eq!(finding(servers(async |_, _| tokio::fs::read("x").await.map(drop))), Finding::StartedThread);
+    let on_thread = || server(async || tokio::fs::read("x").await.map(drop));
+    assert_eq!(finding(on_thread()), Finding::StartedThread);
+    assert!(super::blame(on_thread(), 0.01).contains("`fencepost_io::fs`"));
 }
 
 #[test]
@@ -170,6 +150,50 @@ fn real_sockets_files_and_names_are_refused_with_their_cure() {
     assert!(doubt(file).contains("`fencepost_io::fs`"));
     let name = servers(async |_, _| TcpListener::bind("localhost:0").await.map(drop));
     assert!(doubt(name).contains("host name"));
+}
+
+#[test]
+fn std_can_neither_change_the_real_disk_nor_look_there_for_the_files_of_a_server() {
+    use std::fs;
+    use std::path::Path;
+    type Call = fn(&Path) -> bool;
+    let folder = tempfile::tempdir().unwrap();
+    let real: &Path = Box::leak(folder.path().join("real").into_boxed_path());
+    fs::write(real, "settings").unwrap();
+    let trial = |call: Call, path: &'static Path| {
+        let service = server(move || async move {
+            fencepost_io::fs::write("own", "").await?;
+            assert!(call(path));
+            Ok(())
+        });
+        Trial::of(service, SECOND)
+    };
+    let looks: [Call; 5] = [
+        Path::exists,
+        |path| fs::read(path).is_ok(),
+        |path| path.canonicalize().is_ok(),
+        |path| path.read_dir().is_err(),
+        |path| path.read_link().is_err(),
+    ];
+    for look in looks {
+        assert_eq!(trial(look, real).violations("well-behaved", 1), 0);
+        for own in ["/data/missing", "own"] {
+            assert!(trial(look, own.as_ref()).doubt().contains("`fencepost_io::fs`"));
+        }
+    }
+    let changes: [Call; 7] = [
+        |path| fs::remove_file(path).is_ok(),
+        |path| fs::remove_dir_all(path.parent().unwrap()).is_ok(),
+        |path| fs::rename(path, path.with_extension("new")).is_ok(),
+        |path| fs::hard_link(path, path.with_extension("new")).is_ok(),
+        |path| fs::copy(path, path.with_extension("new")).is_ok(),
+        |path| fs::create_dir_all(path.with_extension("new")).is_ok(),
+        |path| fs::set_permissions(path, path.metadata().unwrap().permissions()).is_ok(),
+    ];
+    for change in changes {
+        assert!(trial(change, real).doubt().contains("`fencepost_io::fs`"));
+        assert!(real.exists() && folder.path().read_dir().unwrap().count() == 1);
+    }
 }
 
 /// Gets every lock without asking, and keeps it through a task that stops when its proof is dropped.

@@ -1,17 +1,18 @@
-//! Files, as in `tokio::fs`. Each simulated machine has a disk of its own, which a power cut takes back to what was
-//! synced.
+//! Files, as in `tokio::fs`. Each simulated machine has a disk of its own, on which a power cut may undo
+//! whatever was not synced.
 
-use crate::simulated::{Access, Either, Machine, OpenFile};
+use crate::simulated::{Access, Either, Machine, OpenFile, paths};
 use std::io::{self, SeekFrom};
 use std::path::Path;
 use std::pin::Pin;
 use std::task::{Context, Poll};
-use tokio::io::{AsyncRead, AsyncReadExt, AsyncSeek, AsyncWrite, AsyncWriteExt, ReadBuf};
+use tokio::io::{AsyncRead, AsyncSeek, AsyncWrite, ReadBuf};
 
 pub async fn read(path: impl AsRef<Path>) -> io::Result<Vec<u8>> {
-    let mut bytes = Vec::new();
-    File::open(path).await?.read_to_end(&mut bytes).await?;
-    Ok(bytes)
+    match Machine::current() {
+        Some(machine) => paths::read(&machine, path.as_ref()).await,
+        None => tokio::fs::read(path).await,
+    }
 }
 
 pub async fn read_to_string(path: impl AsRef<Path>) -> io::Result<String> {
@@ -20,35 +21,36 @@ pub async fn read_to_string(path: impl AsRef<Path>) -> io::Result<String> {
 
 /// Replaces the content of a file. Like tokio's, it does not sync.
 pub async fn write(path: impl AsRef<Path>, content: impl AsRef<[u8]>) -> io::Result<()> {
-    let mut file = File::create(path).await?;
-    file.write_all(content.as_ref()).await?;
-    file.flush().await
+    match Machine::current() {
+        Some(machine) => paths::write(&machine, path.as_ref(), content.as_ref().to_vec()).await,
+        None => tokio::fs::write(path, content).await,
+    }
 }
 
 pub async fn rename(from: impl AsRef<Path>, to: impl AsRef<Path>) -> io::Result<()> {
     match Machine::current() {
-        Some(machine) => machine.disk().rename(from.as_ref(), to.as_ref()),
+        Some(machine) => paths::rename(&machine, from.as_ref(), to.as_ref()).await,
         None => tokio::fs::rename(from, to).await,
     }
 }
 
 pub async fn remove_file(path: impl AsRef<Path>) -> io::Result<()> {
     match Machine::current() {
-        Some(machine) => machine.disk().remove(path.as_ref()).map(drop),
+        Some(machine) => paths::remove_file(&machine, path.as_ref()).await,
         None => tokio::fs::remove_file(path).await,
     }
 }
 
 pub async fn create_dir_all(path: impl AsRef<Path>) -> io::Result<()> {
     match Machine::current() {
-        Some(machine) => machine.disk().create_folders(path.as_ref()),
+        Some(machine) => paths::create_dir_all(&machine, path.as_ref()).await,
         None => tokio::fs::create_dir_all(path).await,
     }
 }
 
 pub async fn try_exists(path: impl AsRef<Path>) -> io::Result<bool> {
     match Machine::current() {
-        Some(machine) => Ok(machine.disk().find(path.as_ref()).is_ok()),
+        Some(machine) => paths::try_exists(&machine, path.as_ref()).await,
         None => tokio::fs::try_exists(path).await,
     }
 }
@@ -74,7 +76,9 @@ impl OpenOptions {
 
     pub async fn open(&self, path: impl AsRef<Path>) -> io::Result<File> {
         if let Some(machine) = Machine::current() {
-            return OpenFile::open(machine, path.as_ref(), self.0).map(|file| File(Either::Simulated(file)));
+            return OpenFile::open(machine, path.as_ref(), self.0)
+                .await
+                .map(|file| File(Either::Simulated(file)));
         }
         let Access { read, write, append, truncate, create, create_new } = self.0;
         let mut real = tokio::fs::OpenOptions::new();
@@ -104,17 +108,11 @@ impl File {
     }
 
     pub async fn sync_data(&self) -> io::Result<()> {
-        match &self.0 {
-            Either::Real(file) => file.sync_data().await,
-            Either::Simulated(file) => file.sync_all().await,
-        }
+        either!(&self.0, file => file.sync_data().await)
     }
 
     pub async fn set_len(&self, size: u64) -> io::Result<()> {
-        match &self.0 {
-            Either::Real(file) => file.set_len(size).await,
-            Either::Simulated(file) => file.set_len(size),
-        }
+        either!(&self.0, file => file.set_len(size).await)
     }
 }
 
@@ -124,23 +122,17 @@ impl AsyncRead for File {
         cx: &mut Context<'_>,
         to: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
-        match &mut self.0 {
-            Either::Real(file) => Pin::new(file).poll_read(cx, to),
-            Either::Simulated(file) => Poll::Ready(file.read(to)),
-        }
+        either!(&mut self.0, file => Pin::new(file).poll_read(cx, to))
     }
 }
 
 impl AsyncWrite for File {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        match &mut self.0 {
-            Either::Real(file) => Pin::new(file).poll_write(cx, bytes),
-            Either::Simulated(file) => Poll::Ready(file.write(bytes)),
-        }
+        either!(&mut self.0, file => Pin::new(file).poll_write(cx, bytes))
     }
 
     fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
-        if let Either::Real(file) = &mut self.0 { Pin::new(file).poll_flush(cx) } else { Poll::Ready(Ok(())) }
+        either!(&mut self.0, file => Pin::new(file).poll_flush(cx))
     }
 
     fn poll_shutdown(self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
@@ -150,16 +142,10 @@ impl AsyncWrite for File {
 
 impl AsyncSeek for File {
     fn start_seek(mut self: Pin<&mut Self>, to: SeekFrom) -> io::Result<()> {
-        match &mut self.0 {
-            Either::Real(file) => Pin::new(file).start_seek(to),
-            Either::Simulated(file) => file.seek(to),
-        }
+        either!(&mut self.0, file => Pin::new(file).start_seek(to))
     }
 
     fn poll_complete(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<u64>> {
-        match &mut self.0 {
-            Either::Real(file) => Pin::new(file).poll_complete(cx),
-            Either::Simulated(file) => Poll::Ready(Ok(file.position)),
-        }
+        either!(&mut self.0, file => Pin::new(file).poll_complete(cx))
     }
 }

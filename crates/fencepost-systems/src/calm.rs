@@ -131,6 +131,7 @@ impl<'a> Calm<'a> {
                 Output::Datagram(to, input) => self.under_way.push_back((arrival, to, input)),
                 Output::TimedOut(stream) => drop(self.programs.streams.remove(stream)),
                 Output::Sync => self.under_way.push_back((arrival, process, MachineInput::Synced)),
+                Output::DiskError(_) | Output::Ended(_) => unreachable!("disks fail only during a run"),
                 Output::Prepared => self.end(process)?,
             }
         }

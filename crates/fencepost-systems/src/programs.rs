@@ -5,6 +5,7 @@ use crate::file::CheckedSystem;
 use crate::folders::{self, Folders};
 use crate::placeholders::{self, OWN, fill};
 use crate::streams::Streams;
+use fencepost_disk::PowerCut;
 use fencepost_machine::host::{ProgramCommand, ProgramExit, UncontrolledAction, host_and_port};
 use fencepost_machine::{
     ClockReading, Cluster, MachineId, MachineInput, MachineOutput, RoundTrips, StreamId,
@@ -13,7 +14,7 @@ use fencepost_model::{
     Cause, Digest, DrawPurpose, Origin, Plan, ProcessId, ProcessRole, ProgramFailure, Roster, Span, StopFlag,
     UnclearReason,
 };
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::Hash;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -72,6 +73,10 @@ pub(crate) enum Output {
     /// TCP has given up this end of a connection.
     TimedOut(StreamId),
     Sync,
+    /// A write or a sync has failed, in the story's words.
+    DiskError(String),
+    /// A program that has had a disk error has ended. This is its failure, unless the error excuses it.
+    Ended(Stop),
     /// The command `prepare` has ended with success.
     Prepared,
 }
@@ -112,6 +117,8 @@ pub(crate) struct Programs {
     all: BTreeMap<ProcessId, Program>,
     leader_text: Option<String>,
     is_preparing: bool,
+    /// The programs that have had a disk error.
+    with_disk_error: BTreeSet<ProcessId>,
     /// Twice the median latency of the scenario.
     usual_round_trip: Span,
     pub streams: Streams,
@@ -132,6 +139,9 @@ impl Programs {
         for (index, entry) in (0..).zip(&roster.processes).filter(|(_, it)| it.role != ProcessRole::Resource)
         {
             let machine = cluster.add_machine(&entry.name)?;
+            if !plan.has_harsh_io() {
+                cluster.keep_names_and_lengths(machine);
+            }
             values.insert(entry.name.to_string(), cluster.address(machine).to_string());
             machines.push((ProcessId(index), entry.name.clone(), machine));
         }
@@ -183,6 +193,7 @@ impl Programs {
             all,
             leader_text,
             is_preparing,
+            with_disk_error: BTreeSet::new(),
             usual_round_trip,
             streams: Streams::default(),
         };
@@ -287,8 +298,22 @@ impl Programs {
         self.cluster.write_back(self.all[&process].machine);
     }
 
-    pub fn lose_unsynced(&mut self, process: ProcessId) -> io::Result<()> {
-        self.cluster.lose_unsynced(self.all[&process].machine)
+    pub fn set_disk_errors(&mut self, process: ProcessId, seed: Option<u64>) {
+        self.cluster.set_disk_errors(self.all[&process].machine, seed);
+    }
+
+    pub fn lose_unsynced(&mut self, process: ProcessId, mut cut: PowerCut<'_>) -> io::Result<Vec<String>> {
+        self.cluster.lose_unsynced(self.all[&process].machine, &mut cut)
+    }
+
+    /// Damages a file, but none that the system file has written.
+    pub fn corrupt(
+        &mut self,
+        process: ProcessId,
+        draw: &mut dyn FnMut() -> u64,
+    ) -> io::Result<Option<String>> {
+        let Program { machine, files, .. } = &self.all[&process];
+        self.cluster.corrupt(*machine, &Vec::from_iter(files.iter().map(|(name, _)| &**name)), draw)
     }
 
     /// Returns a machine's folder to what it was before the first start.
@@ -323,6 +348,13 @@ impl Programs {
                 MachineOutput::TimedOut { stream } => Output::TimedOut(stream),
                 MachineOutput::Sync => Output::Sync,
                 MachineOutput::Ended(ProgramExit::Code(0)) if self.is_preparing => Output::Prepared,
+                MachineOutput::DiskError(what) => {
+                    self.with_disk_error.insert(process);
+                    Output::DiskError(what)
+                }
+                MachineOutput::Ended(exit) if self.with_disk_error.contains(&process) => {
+                    Output::Ended(self.failed(process, &exit.to_string()))
+                }
                 MachineOutput::Ended(exit) => return Err(self.failed(process, &exit.to_string())),
                 MachineOutput::Busy => return Err(self.failed(process, "kept running without ever waiting")),
                 MachineOutput::Uncontrolled(action) => {

@@ -2,7 +2,8 @@
 
 use crate::file::{FileMistake, SystemFile, Text, mistake};
 use fencepost_model::FaultKind::{
-    self, Delay, Drift, Flap, Jump, Kill, Partition, Pause, PowerCut, Restart, Skew, Stall, Suspend,
+    self, Corrupt, Delay, DiskError, Drift, Flap, Jump, Kill, Partition, Pause, PowerCut, Restart, Skew,
+    Stall, Suspend, Wipe,
 };
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, FENCING, PROGRESS};
 use fencepost_sim::StatedPromises;
@@ -10,8 +11,10 @@ use fencepost_sim::StatedPromises;
 /// The properties that depend on the lock alone. The others also depend on the gate or on the workload.
 const PROPERTIES: [&str; 3] = [EXCLUSIVE_BELIEF, FENCING, PROGRESS];
 /// The faults that can strike a real server.
-const FAULTS: [FaultKind; 12] =
-    [Kill, Restart, PowerCut, Pause, Suspend, Partition, Flap, Delay, Stall, Skew, Jump, Drift];
+const FAULTS: [FaultKind; 15] = [
+    Kill, Restart, PowerCut, Pause, Suspend, Partition, Flap, Delay, Stall, Skew, Jump, Drift, DiskError,
+    Corrupt, Wipe,
+];
 
 pub(crate) fn read(file: &SystemFile) -> Result<StatedPromises, FileMistake> {
     if let Some(promises) = &file.promises {
@@ -28,11 +31,10 @@ pub(crate) fn read(file: &SystemFile) -> Result<StatedPromises, FileMistake> {
     }
     let properties = file.promises.as_ref().map(|it| find_all(it.get_ref(), &PROPERTIES, |it| it, "promise"));
     let faults = file.tolerates.as_ref().map(|it| find_all(it, &FAULTS, FaultKind::word, "tolerate"));
-    Ok(StatedPromises {
-        properties: properties.transpose()?,
-        faults: faults.transpose()?,
-        ..StatedPromises::default()
-    })
+    let (properties, faults) = (properties.transpose()?, faults.transpose()?);
+    let file_faults =
+        faults.iter().flatten().copied().filter(|it| matches!(it, DiskError | Corrupt | Wipe)).collect();
+    Ok(StatedPromises { properties, faults, file_faults, ..StatedPromises::default() })
 }
 
 fn find_all<T: Copy>(

@@ -26,6 +26,7 @@ pub(crate) struct Run {
     conversations: Conversations,
     contest: Contest,
     pub keeps_data: bool,
+    pub has_harsh_io: bool,
     /// When all faults end.
     pub calm_from: Instant,
     /// How long a client may be stuck after that.
@@ -85,6 +86,7 @@ impl Run {
             conversations,
             contest: Contest::default(),
             keeps_data: settings.flag(KEEPS_DATA),
+            has_harsh_io: plan.has_harsh_io(),
             calm_from: Instant::START + plan.length,
             patience: plan.progress_bound + settings.span(TTL),
             has_stopped: false,

@@ -2,11 +2,10 @@
 //! code gets the real ones.
 
 use super::machine::{Call, Machine};
-use libc::{addrinfo, c_char, c_int, c_void, epoll_event, mode_t};
+use libc::{addrinfo, c_char, c_int, c_void, epoll_event};
 
 const REAL_SOCKET: &str =
     "the lock tried to open a real socket; use `fencepost_io::net` in place of `tokio::net` or `std::net`";
-const REAL_FILE: &str = "the lock tried to write a real file; use `fencepost_io::fs` in place of `std::fs`";
 const REAL_NAME: &str = "the lock tried to look up a host name; use the addresses in `Cluster::servers`";
 
 /// Returns at once, and tells the host how long tokio wanted to sleep. That is the only way to learn its next timer.
@@ -32,18 +31,6 @@ extern "C" fn socket(domain: c_int, kind: c_int, protocol: c_int) -> c_int {
     }
 }
 
-/// `mode` has no meaning unless the flags create a file.
-#[unsafe(no_mangle)]
-unsafe extern "C" fn open64(path: *const c_char, flags: c_int, mode: mode_t) -> c_int {
-    let writes = flags & (libc::O_WRONLY | libc::O_RDWR | libc::O_CREAT) != 0;
-    // SAFETY: the arguments are those of the caller.
-    if writes && refuse(REAL_FILE) {
-        -1
-    } else {
-        unsafe { libc::openat64(libc::AT_FDCWD, path, flags, mode) }
-    }
-}
-
 #[unsafe(no_mangle)]
 unsafe extern "C" fn getaddrinfo(
     host: *const c_char,
@@ -64,7 +51,7 @@ unsafe extern "C" fn getaddrinfo(
 }
 
 /// If a simulated process is running, makes its run unclear, sets `errno`, and returns `true`.
-fn refuse(reason: &'static str) -> bool {
+pub(super) fn refuse(reason: &'static str) -> bool {
     let Some(machine) = Machine::current() else { return false };
     machine.call(Call::NotSimulated(reason));
     // SAFETY: each thread has its own `errno`.

@@ -1,6 +1,6 @@
 //! The simulated machine as tasks see it. They must be `Send`, so they queue their calls instead of touching the world.
 
-use super::disk::{Disk, Snapshot};
+use super::disk::{Disk, SyncRequest};
 use super::socket::{Route, Stream};
 use fencepost_model::OpTag;
 use fencepost_sim::ServerContext;
@@ -20,6 +20,9 @@ thread_local! {
 
 pub(crate) type Answer<T> = oneshot::Sender<io::Result<T>>;
 
+/// The effect of a call on files.
+pub(crate) type Work = Box<dyn FnOnce(&Machine, &mut ServerContext<'_>) + Send>;
+
 /// A task's request to the kernel of its machine.
 pub(crate) enum Call {
     Listen(SocketAddr, mpsc::UnboundedSender<Stream>, Answer<SocketAddr>),
@@ -29,7 +32,8 @@ pub(crate) enum Call {
     Close(Route),
     /// Gives up the connections that nobody waits for any more.
     CancelConnects,
-    Sync(Snapshot, Answer<()>),
+    Blocking(Work),
+    Sync(SyncRequest, Answer<()>),
     Attempt(u64, OpTag),
     Report(Box<dyn FnOnce(&mut ServerContext<'_>) + Send>),
     /// The server's main function has returned, as this text says.
@@ -41,6 +45,8 @@ pub(crate) enum Call {
 pub(crate) struct Machine {
     /// The `Instant` at which the machine's monotonic clock read zero.
     pub zero: Instant,
+    /// See [`Plan::has_harsh_io`](fencepost_model::Plan::has_harsh_io).
+    pub is_harsh: bool,
     disk: Arc<Mutex<Disk>>,
     pending: Mutex<Pending>,
 }
@@ -60,7 +66,8 @@ pub(super) struct Entered;
 
 impl Machine {
     pub(super) fn new(zero: Instant, disk: Arc<Mutex<Disk>>) -> Arc<Machine> {
-        Arc::new(Machine { zero, disk, pending: Mutex::default() })
+        let is_harsh = disk.lock().unwrap_or_else(PoisonError::into_inner).is_harsh;
+        Arc::new(Machine { zero, is_harsh, disk, pending: Mutex::default() })
     }
 
     /// The machine whose code is running; `None` outside a simulated run.

@@ -1,13 +1,18 @@
 //! Runs each simulated process on a tokio runtime of its own. The crate's README describes the parts.
 
+mod blocking;
 mod client;
+mod descriptor;
 mod disk;
 mod file;
+#[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+mod file_hooks;
 mod host;
 mod kernel;
 #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
 mod libc_hooks;
 mod machine;
+pub(crate) mod paths;
 mod service;
 mod socket;
 mod tcp;

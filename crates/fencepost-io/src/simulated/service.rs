@@ -71,7 +71,7 @@ where
                 new_lock: new_lock.clone(),
                 cluster: Cluster { servers: servers.collect(), ttl: Duration::from_nanos(setup.ttl.0) },
                 plan: setup.plan.clone(),
-                network: Rc::new(Network::of(roster)),
+                network: Rc::new(Network::of(roster, &setup.plan)),
                 jobs: roster.processes.iter().map(|_| Jobs::default()).collect(),
             }))
         }),
@@ -96,7 +96,7 @@ impl RealRun for Run {
             true => Program::Server(Box::new(move || server(cluster.clone(), index))),
             false => Program::Client(Box::new(move || lock(cluster.clone())), self.jobs[index].clone()),
         };
-        Box::new(Host::new(program, self.network.clone()))
+        Box::new(Host::new(program, self.network.clone(), self.plan.has_harsh_io()))
     }
 
     fn lock(&self, ClientContext { env, .. }: ClientContext) -> Rc<dyn AnyLock> {

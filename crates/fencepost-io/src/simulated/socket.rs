@@ -2,10 +2,11 @@
 
 use super::machine::{Call, Machine};
 use fencepost_sim::LinkId;
-use std::io::{self, Cursor, ErrorKind, Read};
+use std::io::{self, BufRead, Cursor, ErrorKind};
 use std::net::SocketAddr;
 use std::pin::Pin;
 use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed};
 use std::task::{Context, Poll, ready};
 use tokio::io::{AsyncRead, AsyncWrite, ReadBuf};
 use tokio::sync::{Mutex, mpsc};
@@ -18,8 +19,16 @@ pub(crate) enum Route {
     Loopback(u64),
 }
 
-/// The bytes of one message, or the error that has ended the stream. No bytes mean the end of the input.
-pub(super) type Incoming = io::Result<Vec<u8>>;
+/// The state of one end that both its stream and the kernel use.
+#[derive(Debug, Default)]
+pub(super) struct Status {
+    /// The number of bytes that the kernel has passed on, and no task has read.
+    pub unread: AtomicUsize,
+    /// Whether a reset has arrived that no call has reported.
+    pub is_reset: AtomicBool,
+    /// Whether the peer has closed in order, so that one more write succeeds.
+    pub takes_last_write: AtomicBool,
+}
 
 #[derive(Debug)]
 pub(crate) struct Listener {
@@ -49,8 +58,9 @@ pub(crate) struct Stream {
     route: Route,
     /// The own address, and that of the peer.
     addresses: [SocketAddr; 2],
-    /// Closed once the connection is gone.
-    incoming: mpsc::UnboundedReceiver<Incoming>,
+    /// Closed once the connection is gone. No bytes mean the end of the input.
+    incoming: mpsc::UnboundedReceiver<Vec<u8>>,
+    pub(super) status: Arc<Status>,
     unread: Cursor<Vec<u8>>,
     is_at_end: bool,
     is_shut_down: bool,
@@ -71,9 +81,36 @@ impl Stream {
         machine: Arc<Machine>,
         route: Route,
         addresses: [SocketAddr; 2],
-    ) -> (Stream, mpsc::UnboundedSender<Incoming>) {
-        let ((feed, incoming), unread) = (mpsc::unbounded_channel(), Cursor::default());
-        (Stream { machine, route, addresses, incoming, unread, is_at_end: false, is_shut_down: false }, feed)
+    ) -> (Stream, mpsc::UnboundedSender<Vec<u8>>) {
+        let ((feed, incoming), (status, unread)) = (mpsc::unbounded_channel(), Default::default());
+        (
+            Stream {
+                machine,
+                route,
+                addresses,
+                incoming,
+                status,
+                unread,
+                is_at_end: false,
+                is_shut_down: false,
+            },
+            feed,
+        )
+    }
+
+    fn begin_segment(&mut self, bytes: Vec<u8>) {
+        (self.is_at_end, self.unread) = (bytes.is_empty(), Cursor::new(bytes));
+    }
+
+    /// The result of a write that cannot reach the peer any more.
+    fn write_in_vain(&self, count: usize) -> io::Result<usize> {
+        if self.machine.is_harsh && self.status.is_reset.swap(false, Relaxed) {
+            Err(ErrorKind::ConnectionReset.into())
+        } else if !self.is_shut_down && self.status.takes_last_write.fetch_and(count == 0, Relaxed) {
+            Ok(count)
+        } else {
+            Err(ErrorKind::BrokenPipe.into())
+        }
     }
 
     pub async fn connect(machine: &Machine, to: SocketAddr) -> io::Result<Stream> {
@@ -99,13 +136,25 @@ impl AsyncRead for Stream {
         to: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         if self.unread.position() == self.unread.get_ref().len() as u64 && !self.is_at_end {
-            let bytes = ready!(self.incoming.poll_recv(cx)).transpose()?.unwrap_or_default();
-            (self.is_at_end, self.unread) = (bytes.is_empty(), Cursor::new(bytes));
+            match ready!(self.incoming.poll_recv(cx)) {
+                None if self.status.is_reset.swap(false, Relaxed) => {
+                    return Poll::Ready(Err(ErrorKind::ConnectionReset.into()));
+                }
+                bytes => self.begin_segment(bytes.unwrap_or_default()),
+            }
         }
-        let wanted = to.remaining().min(self.unread.get_ref().len());
-        let count = self.unread.read(to.initialize_unfilled_to(wanted))?;
-        to.advance(count);
-        Poll::Ready(Ok(()))
+        loop {
+            let rest = self.unread.fill_buf()?;
+            let count = rest.len().min(to.remaining());
+            to.put_slice(&rest[..count]);
+            self.unread.consume(count);
+            let has_more = self.status.unread.fetch_sub(count, Relaxed) > count;
+            if !has_more || to.remaining() == 0 || !self.machine.is_harsh {
+                return Poll::Ready(Ok(()));
+            }
+            let bytes = self.incoming.try_recv().expect("the unread bytes are in the channel");
+            self.begin_segment(bytes);
+        }
     }
 }
 
@@ -113,7 +162,7 @@ impl AsyncWrite for Stream {
     fn poll_write(self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         ready!(tokio::task::coop::poll_proceed(cx)).made_progress();
         if self.is_shut_down || self.incoming.is_closed() {
-            return Poll::Ready(Err(ErrorKind::BrokenPipe.into()));
+            return Poll::Ready(self.write_in_vain(bytes.len()));
         }
         let calls = &mut self.machine.pending().calls;
         match calls.last_mut() {

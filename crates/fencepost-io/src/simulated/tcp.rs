@@ -1,8 +1,8 @@
 //! The kernel's side of TCP. Each connection between two machines travels over one link of the simulator.
 
 use super::machine::{Answer, Machine};
-use super::socket::{Incoming, Route, Stream};
-use fencepost_model::{ProcessId, ProcessRole, Roster};
+use super::socket::{Route, Status, Stream};
+use fencepost_model::{Cause, DrawPurpose, Origin, Plan, ProcessId, ProcessRole, Roster, Span};
 use fencepost_sim::{LinkId, MessageLabel, ServerContext};
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -10,12 +10,18 @@ use std::io::{self, ErrorKind};
 use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::rc::Rc;
 use std::sync::Arc;
+use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::mpsc::UnboundedSender;
 
 /// The label of messages that belong to no call of a client.
 const DATA: &str = "data";
 /// The first port that the kernel chooses by itself.
 const FIRST_FREE_PORT: u16 = 32_768;
+/// The draw that decides whether a run splits segments.
+const SPLITS: Cause =
+    Cause { purpose: DrawPurpose::Plan, origin: Origin::Plan(u64::from_be_bytes(*b"segments")), n: 0 };
+/// The longest time between the two parts of a segment.
+const MAX_GAP: Span = Span::from_millis(2);
 
 pub(super) fn address_of(process: ProcessId) -> IpAddr {
     Ipv4Addr::from_bits(Ipv4Addr::new(10, 0, 0, 1).to_bits() + process.0).into()
@@ -32,14 +38,17 @@ pub(super) struct Network {
     opening: RefCell<BTreeMap<LinkId, [SocketAddr; 2]>>,
     /// For each end that was closed in order, the number of messages that it had sent.
     closed: RefCell<BTreeMap<(LinkId, ProcessId), u64>>,
+    /// Whether some segments arrive in two parts, as in a quarter of all runs.
+    splits: bool,
 }
 
 impl Network {
-    pub fn of(roster: &Roster) -> Network {
+    pub fn of(roster: &Roster, plan: &Plan) -> Network {
         let all = (0..).map(ProcessId).zip(&roster.processes);
         let own = all.filter(|(_, process)| process.role != ProcessRole::Resource);
         let machines = own.map(|(id, _)| (address_of(id), id)).collect();
-        Network { machines, opening: RefCell::default(), closed: RefCell::default() }
+        let splits = plan.has_harsh_io() && plan.key.below(SPLITS, 4) == 0;
+        Network { machines, splits, opening: RefCell::default(), closed: RefCell::default() }
     }
 }
 
@@ -51,11 +60,35 @@ pub(super) struct Segment {
 }
 
 struct End {
-    feed: UnboundedSender<Incoming>,
+    feed: UnboundedSender<Vec<u8>>,
+    status: Arc<Status>,
+    /// The rest of a segment that was split, and the segments behind it.
+    held: Vec<Vec<u8>>,
+    /// Whether the peer has shut down its writing direction.
+    is_at_end: bool,
     peer: ProcessId,
     answer: &'static str,
     sent: u64,
     received: u64,
+}
+
+impl End {
+    fn pass_on(&mut self, bytes: Vec<u8>) {
+        self.is_at_end = bytes.is_empty();
+        self.status.unread.fetch_add(bytes.len(), Relaxed);
+        let _ = self.feed.send(bytes);
+    }
+
+    fn release(&mut self) {
+        std::mem::take(&mut self.held).into_iter().for_each(|bytes| self.pass_on(bytes));
+    }
+
+    /// Tells the stream that the peer has closed or reset the connection.
+    fn disconnect(mut self, is_reset: bool, is_harsh: bool) {
+        self.release();
+        self.status.is_reset.store(is_reset && !self.is_at_end, Relaxed);
+        self.status.takes_last_write.store(!is_reset && is_harsh, Relaxed);
+    }
 }
 
 /// The listeners and connections of one process.
@@ -68,12 +101,14 @@ pub(super) struct Sockets {
     ends: BTreeMap<Route, End>,
     /// The number of ports that the kernel has chosen.
     chosen: u64,
+    /// The end for which the kernel has to call `release`, and the time until then.
+    pub just_split: Option<(Route, Span)>,
 }
 
 impl Sockets {
     pub fn new(machine: Arc<Machine>, network: Rc<Network>, me: ProcessId) -> Sockets {
         let (listeners, connecting, ends) = Default::default();
-        Sockets { machine, network, me, listeners, connecting, ends, chosen: 0 }
+        Sockets { machine, network, me, listeners, connecting, ends, chosen: 0, just_split: None }
     }
 
     fn is_own(&self, address: IpAddr) -> bool {
@@ -92,7 +127,9 @@ impl Sockets {
 
     fn add(&mut self, route: Route, peer: ProcessId, addresses: [SocketAddr; 2]) -> Stream {
         let (stream, feed) = Stream::new(self.machine.clone(), route, addresses);
-        self.ends.insert(route, End { feed, peer, answer: DATA, sent: 0, received: 0 });
+        let (status, held) = (stream.status.clone(), Vec::new());
+        let end = End { feed, status, held, is_at_end: false, peer, answer: DATA, sent: 0, received: 0 };
+        self.ends.insert(route, end);
         stream
     }
 
@@ -148,9 +185,7 @@ impl Sockets {
     ) {
         match (route, self.ends.get_mut(&route)) {
             (_, None) => {}
-            (Route::Loopback(end), _) => {
-                self.ends.get(&Route::Loopback(end ^ 1)).map(|peer| peer.feed.send(Ok(bytes)));
-            }
+            (Route::Loopback(end), _) => self.deliver(world, Route::Loopback(end ^ 1), bytes),
             (Route::Link(link), Some(end)) => {
                 let call = call.filter(|_| !bytes.is_empty());
                 let MessageLabel { ask, answer } =
@@ -163,11 +198,18 @@ impl Sockets {
     }
 
     pub fn close(&mut self, world: &mut ServerContext<'_>, route: Route) {
-        match (route, self.ends.remove(&route)) {
-            (_, None) => {}
-            (Route::Loopback(end), _) => drop(self.ends.remove(&Route::Loopback(end ^ 1))),
-            (Route::Link(link), Some(end)) => {
-                self.network.closed.borrow_mut().insert((link, self.me), end.sent);
+        let (Some(end), is_harsh) = (self.ends.remove(&route), self.machine.is_harsh) else { return };
+        // Linux resets a connection that is closed with unread data (RFC 2525, 2.17).
+        let resets = is_harsh && end.status.unread.load(Relaxed) > 0;
+        match route {
+            Route::Loopback(end) => {
+                let peer = self.ends.remove(&Route::Loopback(end ^ 1));
+                peer.into_iter().for_each(|peer| peer.disconnect(resets, is_harsh));
+            }
+            Route::Link(link) => {
+                if !resets {
+                    self.network.closed.borrow_mut().insert((link, self.me), end.sent);
+                }
                 world.close(link);
             }
         }
@@ -194,23 +236,47 @@ impl Sockets {
         self.network.opening.borrow_mut().remove(&link);
     }
 
-    pub fn receive(&mut self, link: LinkId, Segment { bytes, answer }: Segment) {
+    pub fn receive(
+        &mut self,
+        world: &mut ServerContext<'_>,
+        link: LinkId,
+        Segment { bytes, answer }: Segment,
+    ) {
         if let Some(end) = self.ends.get_mut(&Route::Link(link)) {
             end.received += 1;
             if !bytes.is_empty() {
                 end.answer = answer;
             }
-            let _ = end.feed.send(Ok(bytes));
+            self.deliver(world, Route::Link(link), bytes);
         }
+    }
+
+    fn deliver(&mut self, world: &mut ServerContext<'_>, route: Route, mut bytes: Vec<u8>) {
+        let Some(end) = self.ends.get_mut(&route) else { return };
+        if !end.held.is_empty() {
+            return end.held.push(bytes);
+        }
+        if self.network.splits && !bytes.is_empty() && world.random() >> 62 == 0 && world.is_alive() {
+            end.held.push(bytes.split_off((world.random() >> 32) as usize % bytes.len()));
+            self.just_split = Some((route, Span(1 + world.random() % MAX_GAP.0)));
+            if bytes.is_empty() {
+                return;
+            }
+        }
+        end.pass_on(bytes);
+    }
+
+    /// Passes on the segments that an end holds back.
+    pub fn release(&mut self, route: Route) {
+        self.ends.get_mut(&route).into_iter().for_each(End::release);
     }
 
     pub fn unlinked(&mut self, link: LinkId) {
         if let Some(answer) = self.connecting.remove(&link) {
             refuse(answer);
-        } else if let Some(end) = self.ends.remove(&Route::Link(link))
-            && self.network.closed.borrow_mut().remove(&(link, end.peer)) != Some(end.received)
-        {
-            let _ = end.feed.send(Err(ErrorKind::ConnectionReset.into()));
+        } else if let Some(end) = self.ends.remove(&Route::Link(link)) {
+            let is_reset = self.network.closed.borrow_mut().remove(&(link, end.peer)) != Some(end.received);
+            end.disconnect(is_reset, self.machine.is_harsh);
         }
     }
 }

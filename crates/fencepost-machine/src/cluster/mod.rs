@@ -108,6 +108,8 @@ pub enum MachineOutput {
     },
     /// A thread syncs a file, and stays blocked until [`MachineInput::Synced`].
     Sync,
+    /// A write or a sync has failed, in the story's words.
+    DiskError(String),
     /// The first process has ended. The machine is now as after `kill`.
     Ended(ProgramExit),
     /// The machine has computed, sent or written too much without waiting, or has too many threads. It has been killed.

@@ -2,6 +2,7 @@
 
 use super::{ClockReading, MachineId, MachineInput, MachineOutput, RoundTrips, StreamId};
 use crate::host::ProgramCommand;
+use fencepost_disk::PowerCut;
 use fencepost_model::StopFlag;
 use std::io;
 use std::net::Ipv4Addr;
@@ -64,7 +65,24 @@ impl Cluster {
         match *self {}
     }
 
-    pub fn lose_unsynced(&mut self, _: MachineId) -> io::Result<()> {
+    pub fn keep_names_and_lengths(&mut self, _: MachineId) {
+        match *self {}
+    }
+
+    pub fn set_disk_errors(&mut self, _: MachineId, _: Option<u64>) {
+        match *self {}
+    }
+
+    pub fn corrupt(
+        &mut self,
+        _: MachineId,
+        _: &[&str],
+        _: &mut dyn FnMut() -> u64,
+    ) -> io::Result<Option<String>> {
+        match *self {}
+    }
+
+    pub fn lose_unsynced(&mut self, _: MachineId, _: &mut PowerCut<'_>) -> io::Result<Vec<String>> {
         match *self {}
     }
 

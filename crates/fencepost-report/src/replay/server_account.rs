@@ -2,7 +2,9 @@
 
 use super::recorded_run::RecordedRun;
 use crate::width::one_line;
-use fencepost_model::{Event, EventKind, Instant, ProcessId, ProcessRole, Span, StoreEvent, TraceEvent};
+use fencepost_model::{
+    ClientEvent, Event, EventKind, Finding, Instant, ProcessId, ProcessRole, Span, StoreEvent, TraceEvent,
+};
 
 /// Earlier lines are left out.
 const JUST_BEFORE: Span = Span::from_secs(5);
@@ -16,7 +18,14 @@ pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
     let printed = last_lines(run, before, at).into_iter().rev().map(|(when, server, line)| {
         format!("{} printed at {}: `{}`.", run.roster.process(server), when.in_seconds(), one_line(line))
     });
-    leaders(run, before).into_iter().chain(files(run, before)).chain(printed).collect()
+    leaders(run, before).into_iter().chain(files(run, before)).chain(thread(before)).chain(printed).collect()
+}
+
+/// The cure for a server that has died at the start of a thread. The story may be about the outage that follows.
+fn thread(events: &[Event]) -> Option<String> {
+    let started = EventKind::Client(ClientEvent::Misbehaved { owner: None, finding: Finding::StartedThread });
+    let cure = "`tokio::fs` and `spawn_blocking` start threads; use `fencepost_io::fs` and `spawn`.";
+    events.iter().any(|event| event.kind == started).then(|| cure.to_owned())
 }
 
 /// The last things that faults did to files.

@@ -4,7 +4,7 @@
 //! death of the process. A power cut loses it or keeps a part of it, which may end in the middle of
 //! a record.
 
-use fencepost_model::{Digest, FaultKind, Span};
+use fencepost_model::{Digest, FaultKind, Instant, Span};
 use std::hash::Hash;
 
 /// The initial capacity of a file, which is enough for a short run.
@@ -25,6 +25,8 @@ pub struct Disk {
     pub(crate) syncs_completed: u64,
     /// The number of `disk-error` faults in force.
     pub(crate) errors: u32,
+    /// The incarnation of the process whose call has failed last, and the time of that failure.
+    pub(crate) last_error: Option<(u16, Instant)>,
     /// The `corrupt` and `wipe` faults that the program's files have yet to suffer.
     pub(crate) damage: Vec<FaultKind>,
 }

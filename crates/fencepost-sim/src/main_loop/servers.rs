@@ -104,7 +104,7 @@ impl Servers {
     }
 
     /// Runs a handler of a server. If the server panics, that is reported as a finding, and the
-    /// server stays dead for the rest of the run.
+    /// server stays dead for the rest of the run, unless a disk error excuses it.
     #[inline]
     pub fn serve(
         &mut self,
@@ -127,6 +127,11 @@ impl Servers {
 
     #[cold]
     fn crash(&mut self, state: &mut WorldState, process: ProcessId, finding: Finding) {
+        if matches!(finding, Finding::Panicked(_))
+            && ServerContext::new(state, process).restart_after_disk_error()
+        {
+            return;
+        }
         self.0[process.index()] = None;
         let owner = state.roster.owners.iter().position(|owner| owner.process == process);
         let finding = match finding {

@@ -1,10 +1,8 @@
 //! Handles the system calls of a machine's running thread. Each handler returns whether the thread still runs.
 
 use super::constants;
-use super::disk::SyncRequest;
 use super::forks::Handle;
 use super::process_files;
-use super::schedule::Turn;
 use super::spin::Effort;
 use super::waits::{Awaited, ready};
 use super::{Step, machine_at};
@@ -23,7 +21,6 @@ use nix::errno::Errno;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use nix::poll::PollFlags;
 use nix::sys::stat::{FileStat, fstat};
-use std::os::unix::fs::MetadataExt;
 
 /// `/dev/random` and `/dev/urandom`.
 const RANDOM_DEVICES: [libc::dev_t; 2] = [libc::makedev(1, 8), libc::makedev(1, 9)];
@@ -83,7 +80,7 @@ impl Step<'_> {
                 if !file.is(libc::S_IFREG) && !file.is(libc::S_IFDIR) {
                     return Err(Errno::EINVAL);
                 }
-                self.begin_sync(id, call, self.disk.request(Some(&file.status)))
+                self.begin_sync(id, call, self.disk.request(Some(&file.status), self.disk.path_of(&file)))
             }
             // It makes nothing durable.
             "sync_file_range" => call.skip_call(id, 0).map(|()| true),
@@ -95,11 +92,11 @@ impl Step<'_> {
             }
             "msync" => {
                 match mapped_file(id, call.arguments[0]).filter(|_| call.int(2) & libc::MS_SYNC != 0) {
-                    Some(file) => self.begin_sync(id, call, self.disk.request(Some(&file))),
+                    Some(file) => self.begin_sync(id, call, self.disk.request(Some(&file), None)),
                     None => pass(id),
                 }
             }
-            "sync" | "syncfs" => self.begin_sync(id, call, self.disk.request(None)),
+            "sync" | "syncfs" => self.begin_sync(id, call, self.disk.request(None, None)),
             "kill" | "tkill" | "tgkill" | "rt_sigqueueinfo" | "rt_tgsigqueueinfo" | "pidfd_send_signal" => {
                 self.life.schedule.may_have_signals = true;
                 self.pass_until_return(id, call)
@@ -128,6 +125,10 @@ impl Step<'_> {
                     Ok(false)
                 }
                 Class::Clock | Class::Timer | Class::Random => self.delegate(id, call),
+                Class::FileChange | Class::FileWrite => {
+                    self.disk.begin_call(id, call);
+                    self.pass_until_return(id, call)
+                }
                 _ => self.pass_until_return(id, call),
             },
         }
@@ -160,38 +161,17 @@ impl Step<'_> {
     }
 
     fn finish_call(&mut self, id: pid_t, call: &Registers, result: i64) -> nix::Result<()> {
-        let status = |descriptor| std::fs::metadata(format!("/proc/{id}/fd/{descriptor}"));
-        let resized = match name_of(call.number) {
-            "socket" => return self.finish_socket(id, call, result),
-            _ if result < 0 => return Ok(()),
-            "accept" | "accept4" => return self.finish_accept(id, call, result as i32),
+        self.disk.finish_call(id, call, result);
+        match name_of(call.number) {
+            "socket" => self.finish_socket(id, call, result),
+            _ if result < 0 => Ok(()),
+            "accept" | "accept4" => self.finish_accept(id, call, result as i32),
             "recvfrom" | "recvmsg" | "recvmmsg" => {
-                return self
-                    .program()
-                    .network
-                    .as_ref()
-                    .map_or(Ok(()), |it| it.rewrite_sources(id, call, result));
+                self.program().network.as_ref().map_or(Ok(()), |it| it.rewrite_sources(id, call, result))
             }
-            "statfs" | "fstatfs" => return constants::replace_disk_space(id, call.arguments[1]),
-            "open" | "openat" | "creat" => {
-                if let Some(file) = status(result as i32).ok().filter(|file| file.len() == 0) {
-                    self.disk.record_creation((file.dev(), file.ino()));
-                }
-                None
-            }
-            "ftruncate" => status(call.int(0)).ok(),
-            "fallocate" if call.int(1) & libc::FALLOC_FL_KEEP_SIZE == 0 => status(call.int(0)).ok(),
-            "truncate" => {
-                let path = String::from_utf8_lossy(&memory::text(id, call.arguments[0])?).into_owned();
-                let start = if path.starts_with('/') { "root" } else { "cwd" };
-                std::fs::metadata(format!("/proc/{id}/{start}/{path}")).ok()
-            }
-            _ => None,
-        };
-        if let Some(file) = resized {
-            self.disk.record_length((file.dev(), file.ino()), file.len());
+            "statfs" | "fstatfs" => constants::replace_disk_space(id, call.arguments[1]),
+            _ => Ok(()),
         }
-        Ok(())
     }
 
     pub(super) fn copy(&mut self, id: pid_t, call: &Registers, number: i32) -> nix::Result<Handle> {
@@ -252,13 +232,7 @@ impl Step<'_> {
         self.take_time_out(&file, false)?;
         let flags = file.flags()?;
         if file.is(libc::S_IFREG) {
-            let is_synced = flags.contains(OFlag::O_DSYNC)
-                || name_of(call.number) == "pwritev2"
-                    && call.int(5) & (libc::RWF_DSYNC | libc::RWF_SYNC) != 0;
-            if is_synced {
-                return self.begin_sync(id, call, self.disk.request(Some(&file.status)));
-            }
-            return self.disk.record_write(id, call, &file, flags).and_then(|()| pass(id));
+            return self.write_file(id, call, &file, flags);
         }
         if file.is(libc::S_IFSOCK) && !self.life.sockets.is_tcp(&file) {
             drop(file);
@@ -281,27 +255,6 @@ impl Step<'_> {
             let (to, port) = (machine_at(*to.ip()), to.port());
             self.life.wires.emit(MachineOutput::Datagram { to, from_port, port, bytes })
         })
-    }
-
-    fn begin_sync(&mut self, id: pid_t, call: &Registers, request: SyncRequest) -> nix::Result<bool> {
-        self.life.wires.emit(MachineOutput::Sync)?;
-        self.life.schedule.spins.remove(&id);
-        self.park(id, None, None, Awaited::Sync(Box::new(*call), request));
-        Ok(false)
-    }
-
-    pub(super) fn finish_sync(&mut self) {
-        let mut done = None;
-        self.unpark(
-            1,
-            |it| matches!(it.awaited, Awaited::Sync(..)),
-            |it| {
-                let Awaited::Sync(call, request) = it.awaited else { unreachable!("only syncs are chosen") };
-                done = Some(request);
-                if name_of(call.number).contains("sync") { Turn::Return(call, 0) } else { Turn::Resume }
-            },
-        );
-        done.into_iter().for_each(|request| self.disk.finish_sync(request));
     }
 }
 

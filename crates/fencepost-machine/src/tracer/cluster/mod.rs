@@ -7,6 +7,7 @@ mod boot;
 mod calls;
 mod constants;
 mod disk;
+mod file_calls;
 mod forks;
 mod handshake;
 mod interfaces;
@@ -32,6 +33,7 @@ use crate::cluster::{ClockReading, MachineId, MachineInput, MachineOutput, Round
 use crate::files::MOUNT_POINT;
 use crate::host::{Host, ProgramId, UncontrolledAction};
 use disk::Disk;
+use fencepost_disk::PowerCut;
 use fencepost_model::{Instant, StopFlag};
 use handshake::Handshake;
 use libc::pid_t;
@@ -159,7 +161,7 @@ impl Cluster {
             return Err(io::Error::new(io::ErrorKind::InvalidInput, message));
         }
         let id = MachineId(self.machines.len());
-        let disk = Disk::new(self.folder.join(name), &PathBuf::from_iter([MOUNT_POINT, DISKS, name]))?;
+        let disk = Disk::new(&self.folder, name, &PathBuf::from_iter([MOUNT_POINT, DISKS, name]))?;
         self.machines.push(Machine {
             name: name.to_owned(),
             starts: 0,
@@ -266,13 +268,35 @@ impl Cluster {
         }
     }
 
-    /// Kills the machine, and undoes the writes that it has not synced, as a power cut may.
-    pub fn lose_unsynced(&mut self, machine: MachineId) -> io::Result<()> {
-        self.kill(machine)?;
-        self.machines[machine.0].disk.lose_unsynced()
+    /// Makes the names and lengths of the machine's files durable at once, as plans before format 3 expect.
+    pub fn keep_names_and_lengths(&mut self, machine: MachineId) {
+        self.machines[machine.0].disk.is_mild = true;
     }
 
-    /// Counts all writes so far as synced. Linux writes its cache back by itself, about every 30 s.
+    /// Makes some writes and syncs fail, as the seed decides. `None` ends that.
+    pub fn set_disk_errors(&mut self, machine: MachineId, seed: Option<u64>) {
+        self.machines[machine.0].disk.errors = seed;
+    }
+
+    /// Kills the machine, and undoes a part of its unsynced changes. Returns the story's words for the losses.
+    pub fn lose_unsynced(&mut self, machine: MachineId, cut: &mut PowerCut<'_>) -> io::Result<Vec<String>> {
+        self.kill(machine)?;
+        self.machines[machine.0].disk.lose_power(cut)
+    }
+
+    /// Kills the machine, and damages a file in its folder that is not `spared`. Returns the story's words; `None` if
+    /// there is no such file.
+    pub fn corrupt(
+        &mut self,
+        machine: MachineId,
+        spared: &[&str],
+        draw: &mut dyn FnMut() -> u64,
+    ) -> io::Result<Option<String>> {
+        self.kill(machine)?;
+        self.machines[machine.0].disk.corrupt(spared, draw)
+    }
+
+    /// Counts all changes so far as synced. Linux writes its cache back by itself, about every 30 s.
     pub fn write_back(&mut self, machine: MachineId) {
         self.machines[machine.0].disk.write_back();
     }
@@ -347,10 +371,7 @@ impl Step<'_> {
                 let network = network.as_mut().expect("a running program has a network");
                 network.deliver(from.into(), to.into(), &bytes, processes)
             }
-            MachineInput::Synced => {
-                self.finish_sync();
-                Ok(())
-            }
+            MachineInput::Synced => self.finish_sync(),
         }
     }
 

@@ -110,7 +110,10 @@ fn etcd_repeats_its_elections() {
         world.run_for(3 * SECOND);
         let leader = (0..3).find(|it| world.printed(*it).contains("became leader")).unwrap();
         world.kill(leader);
-        world.cluster.lose_unsynced(world.machines[leader]).unwrap();
+        world
+            .cluster
+            .lose_unsynced(world.machines[leader], &mut fencepost_disk::PowerCut::losing_everything())
+            .unwrap();
         world.run_for(4 * SECOND);
         world.start(leader, &world::etcd(leader));
         world.run_for(2 * SECOND);

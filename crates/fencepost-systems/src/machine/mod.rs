@@ -1,5 +1,7 @@
 //! Passes the simulator's events for one machine to its program, and what the program does back to the simulator.
 
+mod disk_faults;
+
 use crate::calm::SHORTEST_SLEEP;
 use crate::programs::{Output, Stop};
 use crate::run::{Run, SharedRun};
@@ -131,19 +133,13 @@ impl Server for Machine {
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, death: DeathCause) {
-        self.act(world, |Turn { run, machine, .. }| {
+        self.act(world, |Turn { run, machine, world }| {
             (machine.timer, machine.answer_due, machine.errors_since) = (None, None, None);
-            if death == DeathCause::PowerLost
-                && run.keeps_data
-                && run.programs.has_mapped_files(machine.process)
-            {
-                run.cannot_give("a `power-cut` while it writes to files that are mapped into memory");
-            }
             run.programs.kill(machine.process)?;
             run.forget_conversation(machine.process);
             if death == DeathCause::PowerLost {
                 machine.mono_shift = 0;
-                run.programs.lose_unsynced(machine.process)?;
+                disk_faults::lose_power(run, world)?;
             }
             if !run.keeps_data {
                 run.programs.wipe(machine.process)?;
@@ -168,6 +164,7 @@ impl Turn<'_, '_> {
             }
         }
         let now = self.clocks();
+        disk_faults::before_start(self.run, self.world)?;
         let outputs = self.run.programs.start(process, now)?;
         self.take(outputs)
     }
@@ -209,6 +206,7 @@ impl Turn<'_, '_> {
     fn step(&mut self, input: MachineInput) -> Result<(), Stop> {
         let now = self.clocks();
         self.run.programs.set_round_trips(self.machine.process, |peer| self.world.added_round_trip(peer));
+        disk_faults::pass_on_errors(self.run, self.world);
         let outputs = self.run.programs.step(self.machine.process, now, input)?;
         self.take(outputs)
     }
@@ -239,6 +237,9 @@ impl Turn<'_, '_> {
                     }
                 }
                 Output::Sync => self.world.sync(0),
+                Output::DiskError(what) => self.world.report_disk_error(|| what),
+                Output::Ended(_) if self.world.restart_after_disk_error() => {}
+                Output::Ended(stop) => return Err(stop),
                 Output::Prepared => unreachable!("folders are prepared before the run"),
             }
         }
