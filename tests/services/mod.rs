@@ -13,7 +13,6 @@ mod ordinary_rust;
 mod protocol_only;
 mod tcp;
 pub mod template;
-mod template;
 mod together;
 mod worlds;
 

@@ -1,14 +1,14 @@
 //! Turns the failing runs of a search into small scenarios, one for each distinct broken promise.
 
-use crate::cause::{FaultFamily, FindingCause};
+use crate::cause::{FaultFamily, FindingCause, is_liveness, symptom_in};
 use crate::tally::{Example, Tally};
 use crate::verifier::Verifier;
 use fencepost_explore::{ScenarioDraft, Shrunk, ViolationSignature, harm_rank, shrink_only};
-use fencepost_model::property_name::WELL_BEHAVED;
+
 use fencepost_model::{Budget, Evidence, Plan, Span, StopFlag, Verdict, Violation};
 use fencepost_scenario::parse;
 use fencepost_sim::{INTERRUPTED, RunResult};
-use fencepost_sweep::store::is_safety;
+
 use fencepost_sweep::{FaultRole, ReplayError, Replayed, RowStatus, StandingKind, record_if_short};
 
 /// A longer run is kept as it is, because the steps for shrinking would last for one attempt.
@@ -34,10 +34,13 @@ pub struct BrokenPromise {
 
 impl BrokenPromise {
     /// Whether its run has the symptom of this example.
-    fn shows(&self, Example { signature, .. }: &Example) -> bool {
+    fn shows(&self, Example { signature, result, .. }: &Example) -> bool {
         let (run, property) = (&self.run.result, signature.property);
         let mut all = run.judgement.of(property).into_iter().flat_map(Verdict::violations);
-        all.any(|it| ViolationSignature::of(property, it, &run.roster).symptom() == signature.symptom())
+        all.any(|it| {
+            symptom_in(run, &ViolationSignature::of(property, it, &run.roster))
+                == symptom_in(result, signature)
+        })
     }
 }
 
@@ -47,8 +50,7 @@ impl Verifier<'_> {
     pub fn broken_promises(&self, tally: &Tally, stop: &StopFlag) -> Result<Vec<BrokenPromise>, String> {
         let mut examples = Vec::from_iter(tally.examples.values().flat_map(|by_cause| by_cause.values()));
         // A lock is often stuck because something else broke first.
-        let rank =
-            |property| (harm_rank(property), !is_safety(property) && property != WELL_BEHAVED, property);
+        let rank = |property| (harm_rank(property), is_liveness(property), property);
         examples.sort_by_key(|it| (rank(it.signature.property), it.result.steps));
         let (mut all, mut further): (Vec<BrokenPromise>, _) = (Vec::new(), Vec::new());
         for example in examples {

@@ -1,8 +1,10 @@
 //! Tells the causes of broken promises apart: by what was seen, and by the families of faults that it took.
 
 use fencepost_explore::ViolationSignature;
-use fencepost_model::{Evidence, Fault, Finding, Plan, Violation};
+use fencepost_model::property_name::WELL_BEHAVED;
+use fencepost_model::{Evidence, Fault, Finding, Plan, Verdict, Violation};
 use fencepost_sim::{FaultOutcome, RunResult};
+use fencepost_sweep::store::is_safety;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 
@@ -49,7 +51,7 @@ impl FindingCause {
         let struck =
             all.filter(|(_, outcome)| matches!(outcome, FaultOutcome::Fired { at, .. } if *at <= until));
         FindingCause {
-            symptom: signature.symptom().to_owned(),
+            symptom: symptom_in(run, signature),
             faults: struck.map(|(it, _)| FaultFamily::of(&it.what)).collect(),
         }
     }
@@ -58,6 +60,18 @@ impl FindingCause {
     pub fn has_faults_like(&self, other: &FindingCause) -> bool {
         self.faults == other.faults || !self.faults.is_disjoint(&other.faults)
     }
+}
+
+/// A lock that is stuck because its code has failed must not hide one that is stuck by itself.
+pub(crate) fn symptom_in(run: &RunResult, signature: &ViolationSignature) -> String {
+    let has_failed = run.judgement.of(WELL_BEHAVED).is_some_and(Verdict::is_violated);
+    [signature.symptom(), if has_failed && is_liveness(signature.property) { " after a failure" } else { "" }]
+        .concat()
+}
+
+/// Whether the property says that something happens in time.
+pub(crate) fn is_liveness(property: &str) -> bool {
+    !is_safety(property) && property != WELL_BEHAVED
 }
 
 pub(crate) fn is_flood(violation: &Violation) -> bool {

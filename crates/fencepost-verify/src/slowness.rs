@@ -3,13 +3,13 @@
 //! If a lone client without a fault never gets the lock at some latency, but does at a shorter one, a time-out is too
 //! short for that network. To be stuck there is a limit, and no bug. The same holds for the syncs of a disk.
 
+use crate::cause::is_liveness;
 use crate::verifier::Verifier;
 use crate::world::{REHEARSAL, World};
-use fencepost_model::property_name::{PROGRESS, WELL_BEHAVED};
+use fencepost_model::property_name::PROGRESS;
 use fencepost_model::{Assumption, Exceeded, Plan, Quantity, Span, Standing, Verdict};
 use fencepost_sim::RunResult;
 use fencepost_sweep::run_guarded;
-use fencepost_sweep::store::is_safety;
 
 /// A lock that is stuck at this latency and sync has a bug.
 const FAST: Span = Span::from_micros(100);
@@ -23,12 +23,7 @@ impl Verifier<'_> {
         if self.subject.is_real() || self.catalogue.is_shipped(&plan.variant.lock) {
             return Ok(run);
         }
-        for report in run
-            .judgement
-            .properties
-            .iter_mut()
-            .filter(|it| !is_safety(it.property) && it.property != WELL_BEHAVED)
-        {
+        for report in run.judgement.properties.iter_mut().filter(|it| is_liveness(it.property)) {
             let Verdict::Violated(violations) = &mut report.verdict else { continue };
             for violation in violations {
                 if self.subject.is_to_blame(report.property, &violation.standing, true)

@@ -52,7 +52,9 @@ impl Focus {
             run.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
         let worst = most_severe(run.judgement);
         let violations: Vec<&Violation> = worst.map(|it| it.1).into_iter().chain(violations).collect();
-        let needed = worst.map(|it| related_tenures(it.1, periods)).unwrap_or_default();
+        let is_about_servers = worst.is_some_and(|(_, it)| is_about_servers(&it.evidence));
+        let needed =
+            worst.filter(|_| !is_about_servers).map(|it| related_tenures(it.1, periods)).unwrap_or_default();
         let mut proof = worst.map(|worst| Proof::of(run, &timeline, worst, &needed)).unwrap_or_default();
         let mut tenures: Vec<TenureId> = Vec::new();
         let mut owners: Vec<OwnerId> = Vec::new();
@@ -60,7 +62,7 @@ impl Focus {
             owners.extend(sentence::owners(&violation.evidence));
             tenures.extend(related_tenures(violation, periods));
         }
-        let is_about_servers = worst.is_some_and(|(_, it)| is_about_servers(&it.evidence));
+
         if is_about_servers {
             (tenures, owners) = Default::default();
         } else if tenures.is_empty() {

@@ -301,7 +301,7 @@ impl Marker<'_> {
                 // Skip faults that a more specific event describes, such as pauses and kills.
                 fault_text::has_line(fault).then_some(())?;
                 let text = fault_text::as_struck(fault, struck, self.run.roster);
-                if struck.processes.len() > 1 {
+                if struck.processes.len() > 1 || self.focus.is_about_servers {
                     return Some(Mark::new(Lane::Across, text));
                 }
                 (self.run.process_named(target)?, text)

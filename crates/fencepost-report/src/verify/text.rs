@@ -15,8 +15,7 @@ const MARGIN: &str = "          ";
 pub fn text(answer: &LockAnswer) -> String {
     let mut text = format!("{} · {}\n\n", paint(HEAD, &answer.name), answer.effort());
     for (index, broken) in answer.broken.iter().enumerate() {
-        text +=
-            &promise(broken, answer.broken[..index].iter().any(|earlier| earlier.breaks(&broken.property)));
+        text += &promise(broken, &answer.broken[..index]);
     }
     for Facts { label, lead, items } in answer.facts() {
         if lead.is_empty() {
@@ -78,8 +77,10 @@ fn limits(answer: &LockAnswer) -> String {
     text
 }
 
-/// A further cause of a broken promise leaves its story to `replay`.
-fn promise(broken: &PromiseReport, is_further: bool) -> String {
+/// A finding that shares a promise with an `earlier` one leaves its story to `replay`.
+fn promise(broken: &PromiseReport, earlier: &[PromiseReport]) -> String {
+    let is_further = earlier.iter().any(|it| it.breaks(&broken.property));
+    let is_told = is_further || earlier.iter().any(|it| broken.breaks(&it.property));
     let remark = if is_further {
         "in another way, which may be another bug"
     } else {
@@ -90,7 +91,7 @@ fn promise(broken: &PromiseReport, is_further: bool) -> String {
     let mut text =
         rows(BAD, "BROKEN", &[title]) + &rows(HEAD, "What", std::slice::from_ref(&broken.sentence));
     text += &(rows(HEAD, "Also", also.as_slice()) + &rows(HEAD, "Needs", &broken.needs));
-    if !is_further || broken.kept.is_none() {
+    if !is_told || broken.kept.is_none() {
         text += &format!("\n{}\n", broken.story);
     }
     if let Some((path, next)) = broken.kept.as_ref().zip(broken.next()) {

@@ -92,7 +92,7 @@ impl<'a> Incident<'a> {
                 let faults = Vec::from_iter([kind].into_iter().chain(others).map(|it| self.fault(it, true)));
                 let (trigger, stride) =
                     (triggers::draw(self.frame, &self.client), dice.spread(1, self.frame.turns().min(8)));
-                return triggers::repeated(dice, &trigger, stride, dice.between(1, 4), &faults);
+                return triggers::repeated(dice, &trigger, stride, 0..dice.between(1, 4), &faults);
             }
         };
         vec![(moment, self.fault(kind, false))]

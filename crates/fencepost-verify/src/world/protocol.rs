@@ -1,4 +1,4 @@
-//! The worlds that aim at a protocol. Their faults hit only servers, at their own steps, and last about one election.
+//! The worlds that aim at a protocol. Most of their faults hit servers at their own steps, and last about one election.
 
 use super::dice::{Dice, percent, range};
 use super::faults::DIRECTIONS;
@@ -47,6 +47,11 @@ pub(super) fn draw(
     let (dice, plain) = (&stage.dice, workload::plain(subject, vocabulary));
     let (workload, mut faults) = if holds_long { stage.long_hold(plain) } else { stage.churn(plain) };
     faults.extend(stage.damage());
+    faults.extend(stage.client_faults());
+    // Only a restart shows what the disks have.
+    faults.extend(dice.one_in(4).then(|| {
+        (Timing::At(range(percent(length, 50), percent(length, 90))), stage.crash(all_servers(), latency))
+    }));
     let clients =
         subject.features.permits.unwrap_or(1) as u64 + dice.between(1, if holds_long { 2 } else { 3 });
     let sync = dice.one_in(2).then(|| dice.up_to(EASY_SYNC));
@@ -144,7 +149,7 @@ impl Stage<'_> {
         let (size, has_peers) = (dice.percent_of(election, 30, 300), subject.servers.len() > 1);
         match dice.between(1, 12) {
             1 if self.rehearsal.election.is_some() => {
-                (0..dice.spread(5, 60)).map(|_| (Timing::Implied, self.message(size))).collect()
+                (0..dice.spread(5, 60)).map(|_| self.message("data", 400, size.saturating_mul(2))).collect()
             }
             // This server falls so far behind that it may need a snapshot.
             2 if has_peers => vec![(
@@ -162,9 +167,29 @@ impl Stage<'_> {
                 let (step, most) = dice.pick(&steps);
                 let is_at_server = !matches!(step, Timing::On { event: Acquired | AcquireSent, .. });
                 let who = if is_at_server && !dice.one_in(3) { role("that-server") } else { self.anybody() };
-                repeated(dice, &step, dice.spread(1, most), dice.between(3, 10), &[self.blow(who, size)])
+                let stride = dice.spread(1, most);
+                let first = if dice.one_in(2) { 0 } else { dice.between(0, 2 * most / stride) };
+                repeated(dice, &step, stride, first..first + dice.between(3, 10), &[self.blow(who, size)])
             }
             _ => vec![(self.every(size), self.blow(self.anybody(), size))],
+        }
+    }
+
+    /// Leases that outlive their holders, or requests that arrive after their retries, in some worlds.
+    fn client_faults(&self) -> Vec<TimedFault> {
+        let Stage { ref dice, lease, length, .. } = *self;
+        match dice.between(1, 6) {
+            1 => vec![(self.every(percent(length, 15)), self.crash(TargetSpec::Holder, self.latency))],
+            2 => (0..dice.between(3, 12))
+                .map(|_| {
+                    self.message(
+                        &[dice.pick(&["acquire", "extend", "release"]), dice.pick(&["", "-reply"])].concat(),
+                        30,
+                        lease.min(length),
+                    )
+                })
+                .collect(),
+            _ => Vec::new(),
         }
     }
 
@@ -246,18 +271,21 @@ impl Stage<'_> {
         }
     }
 
-    /// Loses or delays one message between servers.
-    fn message(&self, size: Span) -> FaultAction {
+    /// Loses or delays one of the `first` messages of a kind.
+    fn message(&self, kind: &str, first: u64, longest: Span) -> TimedFault {
         let effect = if self.dice.one_in(2) {
             PacketFault::Lose
         } else {
-            PacketFault::Delay(self.dice.up_to(size.saturating_mul(2)))
+            PacketFault::Delay(self.dice.up_to(longest))
         };
-        Fault::Message {
-            kind: "data".to_owned(),
-            nth: self.dice.between(1, 400) as u32,
-            client: None,
-            effect,
-        }
+        (
+            Timing::Implied,
+            Fault::Message {
+                kind: kind.to_owned(),
+                nth: self.dice.between(1, first) as u32,
+                client: None,
+                effect,
+            },
+        )
     }
 }

@@ -73,15 +73,15 @@ pub(super) fn request(frame: &Frame<'_>) -> &'static str {
     }
 }
 
-/// Lets the faults strike together `times` times, once in every `stride` occurrences of the trigger.
+/// Lets the faults strike together once in each turn. A turn has `stride` occurrences of the trigger.
 pub(super) fn repeated(
     dice: &Dice,
     trigger: &Timing,
     stride: u64,
-    times: u64,
+    turns: std::ops::Range<u64>,
     faults: &[FaultAction],
 ) -> Vec<TimedFault> {
-    let moments = (0..times).map(|turn| nth(trigger.clone(), turn * stride + dice.between(1, stride)));
+    let moments = turns.map(|turn| nth(trigger.clone(), turn * stride + dice.between(1, stride)));
     moments.flat_map(|moment| faults.iter().map(move |fault| (moment.clone(), fault.clone()))).collect()
 }
 
