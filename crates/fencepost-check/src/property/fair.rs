@@ -18,8 +18,16 @@ use fencepost_model::{
 /// Checks that no waiting owner is overtaken by one that came later.
 #[derive(Clone, Debug, Default)]
 pub struct Fair {
-    /// For each [`LockId`], the waiting acquires in queue order, each with the time at which it was queued.
-    queues: Vec<Vec<(OpTag, Instant)>>,
+    /// For each [`LockId`], the waiting acquires in queue order.
+    queues: Vec<Vec<Entry>>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Entry {
+    waiter: OpTag,
+    since: Instant,
+    /// Whether the entry may have left the queue. It then explains a grant, but nobody can overtake it.
+    may_be_gone: bool,
 }
 
 impl Property for Fair {
@@ -38,17 +46,21 @@ impl Property for Fair {
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         match event.kind {
             EventKind::Tenure(TenureEvent::Waits { tag, lock, .. }) => {
-                self.queue_of(lock).push((tag.of_attempt(), event.at));
+                self.queue_of(lock).push(Entry {
+                    waiter: tag.of_attempt(),
+                    since: event.at,
+                    may_be_gone: false,
+                });
             }
             EventKind::Tenure(TenureEvent::WaitsNoMore { tag, lock, .. }) => {
                 leave(self.queue_of(lock), tag.of_attempt());
             }
             EventKind::Tenure(TenureEvent::Granted { tenure, tag, lock, mode, .. }) => {
                 let queue = self.queue_of(lock);
-                let place = queue.iter().position(|(waiter, _)| *waiter == tag.of_attempt());
-                let ahead = queue[..place.unwrap_or(queue.len())].first().copied();
+                let place = queue.iter().position(|it| it.waiter == tag.of_attempt());
+                let ahead = queue[..place.unwrap_or(queue.len())].iter().find(|it| !it.may_be_gone).copied();
                 leave(queue, tag.of_attempt());
-                let Some((overtaken, since)) = ahead else { return };
+                let Some(Entry { waiter: overtaken, since, .. }) = ahead else { return };
                 let starves = mode == Mode::Shared
                     && event.at.since(since) > state.rules().bounds_in_force().dead_holder;
                 let mut holders = state.on_some_node(lock).iter().filter_map(|id| state.tenure(*id));
@@ -64,16 +76,17 @@ impl Property for Fair {
     }
 }
 
-/// Removes a waiter's first entry from the queue. It may have a second one, if it queued again before the
-/// service removed the first.
-fn leave(queue: &mut Vec<(OpTag, Instant)>, waiter: OpTag) {
-    if let Some(place) = queue.iter().position(|(other, _)| *other == waiter) {
-        queue.remove(place);
+/// Removes one entry of a waiter. It has several if it queued again after a lost answer, and no event says which has left.
+fn leave(queue: &mut Vec<Entry>, waiter: OpTag) {
+    let mut own = queue.iter_mut().filter(|it| it.waiter == waiter && !it.may_be_gone);
+    match (own.next(), own.next()) {
+        (Some(first), Some(_)) => first.may_be_gone = true,
+        _ => queue.retain(|it| it.waiter != waiter),
     }
 }
 
 impl Fair {
-    fn queue_of(&mut self, lock: LockId) -> &mut Vec<(OpTag, Instant)> {
+    fn queue_of(&mut self, lock: LockId) -> &mut Vec<Entry> {
         if self.queues.len() <= lock.index() {
             self.queues.resize_with(lock.index() + 1, Vec::new);
         }
@@ -106,6 +119,14 @@ mod tests {
         let waiting = || queue().at("1s").granted("a1").at("2s").waits("b1").at("3s");
         assert_eq!(waiting().gone("a1", Released).granted("c1").judged().violations(FAIR).len(), 1);
         waiting().waits_no_more("b1").gone("a1", Released).granted("c1").judged().holds(FAIR);
+    }
+
+    #[test]
+    fn a_waiter_that_queued_twice_may_have_withdrawn_either_entry() {
+        let twice = || queue().waits("b1").waits("c1").waits("b1").waits_no_more("b1");
+        twice().granted("b1").judged().holds(FAIR);
+        twice().granted("c1").judged().holds(FAIR);
+        assert_eq!(twice().waits_no_more("b1").granted("b1").judged().violations(FAIR).len(), 1);
     }
 
     /// A waiter that queues again after a broken connection keeps its new position when its old entry is
