@@ -68,6 +68,7 @@ impl Stage<'_> {
             hold: dice.up_to(work),
             think: range(Span::ZERO, dice.percent_of(election, 5, 100)),
             patience: dice.percent_of(election, 100, 800),
+            ask_status: if subject.features.status && dice.one_in(2) { 1_000_000 } else { 0 },
             extend_every: (subject.features.extend && dice.one_in(4))
                 .then(|| workload::at_least_a_millisecond(percent(work, 50))),
             ..plain
