@@ -1,5 +1,6 @@
 //! Measures code on tokio in the simulator: openraft beside the shipped Raft lock, and an echo server beside
-//! madsim-tokio. Fails if openraft makes less than a third as many runs a second.
+//! madsim-tokio. Fails if openraft makes less than a third as many runs a second, or if the echo server takes more
+//! than twice the time of madsim-tokio.
 
 use fencepost::Catalogue;
 use fencepost::scenario::parse;
@@ -131,5 +132,7 @@ fn main() -> ExitCode {
         println!("{name:<28} {rate:>7.0} runs/s {messages:>7} messages");
     }
     println!("openraft makes {:.2} times the runs of raft; the limit is 0.33", rates[1] / rates[0]);
-    if rates[1] * 3.0 >= rates[0] { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+    let [busy, idle] = [rates[4] / rates[2], rates[5] / rates[3]];
+    println!("the echoes take {busy:.2} and {idle:.2} times the time of madsim-tokio; the limit is 2");
+    if rates[1] * 3.0 >= rates[0] && busy.max(idle) <= 2.0 { ExitCode::SUCCESS } else { ExitCode::FAILURE }
 }

@@ -2,7 +2,8 @@
 //! code gets the real ones.
 
 use super::machine::{Call, Machine};
-use libc::{addrinfo, c_char, c_int, c_void, epoll_event};
+use super::parking::{EVENT_FILE, HOST, NEWEST_EVENT_FILE, SLEEP};
+use libc::{addrinfo, c_char, c_int, c_uint, c_void, epoll_event};
 
 const REAL_SOCKET: &str =
     "the lock tried to open a real socket; use `fencepost_io::net` in place of `tokio::net` or `std::net`";
@@ -11,14 +12,32 @@ const REAL_NAME: &str = "the lock tried to look up a host name; use the addresse
 /// Returns at once, and tells the host how long tokio wanted to sleep. That is the only way to learn its next timer.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn epoll_wait(set: c_int, events: *mut epoll_event, most: c_int, millis: c_int) -> c_int {
-    let Some(machine) = Machine::current() else {
+    if !Machine::is_entered() {
         // SAFETY: the arguments are those of the caller.
         return unsafe { libc::epoll_pwait(set, events, most, millis, std::ptr::null()) };
-    };
-    let mut pending = machine.pending();
-    pending.sleep = Some(millis);
-    pending.host.iter().for_each(std::task::Waker::wake_by_ref);
+    }
+    SLEEP.set(millis);
+    HOST.with_borrow(|host| host.iter().for_each(std::task::Waker::wake_by_ref));
     0
+}
+
+#[unsafe(no_mangle)]
+extern "C" fn eventfd(value: c_uint, flags: c_int) -> c_int {
+    // SAFETY: the call has no pointers.
+    let file = unsafe { libc::syscall(libc::SYS_eventfd2, value, flags) as c_int };
+    NEWEST_EVENT_FILE.set(Some(file));
+    file
+}
+
+/// Saves the system call with which tokio wakes itself for each new timer. A simulated runtime never really sleeps.
+#[unsafe(no_mangle)]
+unsafe extern "C" fn write(file: c_int, bytes: *const c_void, count: usize) -> isize {
+    unsafe extern "C" {
+        /// glibc's `write` under its other name.
+        fn __write(file: c_int, bytes: *const c_void, count: usize) -> isize;
+    }
+    // SAFETY: the arguments are those of the caller.
+    if EVENT_FILE.get() == Some(file) { count as isize } else { unsafe { __write(file, bytes, count) } }
 }
 
 #[unsafe(no_mangle)]

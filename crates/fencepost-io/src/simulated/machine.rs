@@ -7,8 +7,8 @@ use fencepost_sim::ServerContext;
 use std::cell::{Cell, RefCell};
 use std::io;
 use std::net::SocketAddr;
+use std::sync::atomic::{AtomicBool, Ordering::Relaxed};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
-use std::task::Waker;
 use tokio::sync::{mpsc, oneshot};
 use tokio::time::Instant;
 
@@ -41,6 +41,20 @@ pub(crate) enum Call {
     NotSimulated(&'static str),
 }
 
+impl Call {
+    /// Whether serving the call surely gives no task anything to do.
+    pub(super) const fn wakes_nobody(&self) -> bool {
+        matches!(
+            self,
+            Call::Write(Route::Link(_), _)
+                | Call::Blocking(_)
+                | Call::Sync(..)
+                | Call::Attempt(..)
+                | Call::Report(_)
+        )
+    }
+}
+
 /// One life of a simulated process.
 pub(crate) struct Machine {
     /// The `Instant` at which the machine's monotonic clock read zero.
@@ -48,17 +62,10 @@ pub(crate) struct Machine {
     /// See [`Plan::has_harsh_io`](fencepost_model::Plan::has_harsh_io).
     pub is_harsh: bool,
     disk: Arc<Mutex<Disk>>,
-    pending: Mutex<Pending>,
-}
-
-/// All that has happened since the host last looked.
-#[derive(Default)]
-pub(super) struct Pending {
-    pub calls: Vec<Call>,
-    /// The milliseconds for which the runtime wants to sleep; negative for ever.
-    pub sleep: Option<i32>,
-    /// Woken when `sleep` is set.
-    pub host: Option<Waker>,
+    /// The calls since the host last looked.
+    calls: Mutex<Vec<Call>>,
+    /// Spares the host the lock while there are none.
+    has_calls: AtomicBool,
 }
 
 /// A guard for which a machine is the current one.
@@ -67,12 +74,16 @@ pub(super) struct Entered;
 impl Machine {
     pub(super) fn new(zero: Instant, disk: Arc<Mutex<Disk>>) -> Arc<Machine> {
         let is_harsh = disk.lock().unwrap_or_else(PoisonError::into_inner).is_harsh;
-        Arc::new(Machine { zero, is_harsh, disk, pending: Mutex::default() })
+        Arc::new(Machine { zero, is_harsh, disk, calls: Mutex::default(), has_calls: AtomicBool::new(false) })
     }
 
     /// The machine whose code is running; `None` outside a simulated run.
     pub fn current() -> Option<Arc<Machine>> {
-        IS_ENTERED.get().then(|| CURRENT.with_borrow(Option::clone)).flatten()
+        Machine::is_entered().then(|| CURRENT.with_borrow(Option::clone)).flatten()
+    }
+
+    pub(super) fn is_entered() -> bool {
+        IS_ENTERED.get()
     }
 
     pub(super) fn enter(self: &Arc<Machine>) -> Entered {
@@ -85,12 +96,21 @@ impl Machine {
         self.disk.lock().unwrap_or_else(PoisonError::into_inner)
     }
 
-    pub(super) fn pending(&self) -> MutexGuard<'_, Pending> {
-        self.pending.lock().unwrap_or_else(PoisonError::into_inner)
+    pub(super) fn calls(&self) -> MutexGuard<'_, Vec<Call>> {
+        self.has_calls.store(true, Relaxed);
+        self.calls.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Exchanges the queued calls for an empty list, whose memory is then reused.
+    pub(super) fn take_calls(&self, empty: &mut Vec<Call>) {
+        if self.has_calls.load(Relaxed) {
+            std::mem::swap(&mut *self.calls(), empty);
+            self.has_calls.store(false, Relaxed);
+        }
     }
 
     pub fn call(&self, call: Call) {
-        self.pending().calls.push(call);
+        self.calls().push(call);
     }
 
     /// Makes a call, and waits for its answer.

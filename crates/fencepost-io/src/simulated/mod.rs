@@ -12,6 +12,7 @@ mod kernel;
 #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
 mod libc_hooks;
 mod machine;
+mod parking;
 pub(crate) mod paths;
 mod service;
 mod socket;

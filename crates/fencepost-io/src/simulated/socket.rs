@@ -30,6 +30,15 @@ pub(super) struct Status {
     pub takes_last_write: AtomicBool,
 }
 
+impl Status {
+    /// Returns the new number. A run has one thread, so this need not be atomic.
+    pub fn change_unread(&self, change: impl FnOnce(usize) -> usize) -> usize {
+        let unread = change(self.unread.load(Relaxed));
+        self.unread.store(unread, Relaxed);
+        unread
+    }
+}
+
 #[derive(Debug)]
 pub(crate) struct Listener {
     address: SocketAddr,
@@ -148,7 +157,7 @@ impl AsyncRead for Stream {
             let count = rest.len().min(to.remaining());
             to.put_slice(&rest[..count]);
             self.unread.consume(count);
-            let has_more = self.status.unread.fetch_sub(count, Relaxed) > count;
+            let has_more = self.status.change_unread(|unread| unread - count) > 0;
             if !has_more || to.remaining() == 0 || !self.machine.is_harsh {
                 return Poll::Ready(Ok(()));
             }
@@ -164,7 +173,7 @@ impl AsyncWrite for Stream {
         if self.is_shut_down || self.incoming.is_closed() {
             return Poll::Ready(self.write_in_vain(bytes.len()));
         }
-        let calls = &mut self.machine.pending().calls;
+        let calls = &mut *self.machine.calls();
         match calls.last_mut() {
             _ if bytes.is_empty() => {}
             Some(Call::Write(route, earlier)) if *route == self.route => earlier.extend(bytes),

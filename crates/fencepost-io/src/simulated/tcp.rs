@@ -75,7 +75,7 @@ struct End {
 impl End {
     fn pass_on(&mut self, bytes: Vec<u8>) {
         self.is_at_end = bytes.is_empty();
-        self.status.unread.fetch_add(bytes.len(), Relaxed);
+        self.status.change_unread(|unread| unread + bytes.len());
         let _ = self.feed.send(bytes);
     }
 
