@@ -33,6 +33,19 @@ fn a_rename_needs_a_sync_of_its_folder() {
 
 #[test]
 #[ignore = "needs tracing, python3"]
+fn an_old_plan_loses_no_name() {
+    let project = toy("renames-without-sync", &crashes("power-cut"));
+    let plan = project.run("replay case/toy@0 --plan").stdout;
+    let mut plan: serde_json::Value = serde_json::from_str(&plan).unwrap();
+    for (format, code) in [(2, 0), (3, 1)] {
+        plan["format"] = format.into();
+        project.write("plan.json", plan.to_string());
+        project.run("replay plan.json").expect(code, &["repeats exactly"]);
+    }
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
 fn a_server_may_stop_at_a_disk_error_but_not_ignore_it() {
     let faults = crashes("kill") + "[[fault]]\nat = '500ms'\ndisk-error = { who = 'node-1', hold = '1s' }";
     assert!(broken("renames-and-ignores-errors", &faults).contains("fencing"));

@@ -3,16 +3,29 @@
 use crate::content::{BLOCK, Content, SECTOR};
 use crate::power_cut::below;
 use std::io;
+use std::ops::Range;
 use std::path::Path;
+
+/// A failed write stores less than this.
+const MAX_PART: u64 = 1 << 20;
 
 /// The story's words for a `wipe`.
 pub const WIPED: &str = "lost all its files";
 
 /// The number of bytes that a write to a failing disk stores before its error; `None` if it succeeds.
-pub fn failed_write(count: u64, mut draw: impl FnMut() -> u64) -> Option<u64> {
+///
+/// Within the `length` of the file, it stops only between two sectors.
+pub fn failed_write(
+    Range { start, end }: Range<u64>,
+    length: u64,
+    mut draw: impl FnMut() -> u64,
+) -> Option<u64> {
     match below(draw(), 8) {
         0..3 => Some(0),
-        3 => Some(below(draw(), count)),
+        3 => {
+            let stop = start + below(draw(), (end - start).min(MAX_PART));
+            Some(if stop < length { stop - stop % SECTOR } else { stop }.saturating_sub(start))
+        }
         _ => None,
     }
 }

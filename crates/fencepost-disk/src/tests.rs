@@ -1,4 +1,4 @@
-use crate::{Content, FileChanges, NameChange, NameChanges, PowerCut, corrupt};
+use crate::{Content, FileChanges, NameChange, NameChanges, PowerCut, corrupt, failed_write};
 use std::collections::{BTreeMap, BTreeSet};
 use std::hash::{DefaultHasher, Hasher};
 
@@ -153,6 +153,14 @@ fn a_sync_of_a_folder_saves_the_names_in_it_and_not_its_own() {
     assert_eq!(lost_names("+d +d/a", ""), ["", "+d/a"]);
     assert_eq!(lost_names("+d/a d>e", "e"), ["", "d>e"]);
     assert_eq!(lost_names("+d a>d/a", "d"), [""]);
+}
+
+#[test]
+fn a_failed_write_overwrites_only_whole_sectors() {
+    let parts = |length| {
+        BTreeSet::from_iter((0..CUTS).filter_map(|seed| failed_write(510..514, length, draws(seed))))
+    };
+    assert_eq!([parts(1_000), parts(510)], [[0, 2].into(), [0, 1, 2, 3].into()]);
 }
 
 #[test]

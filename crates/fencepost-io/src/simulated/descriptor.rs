@@ -71,7 +71,8 @@ impl Descriptor {
         let (mut stored, mut result) = (count, Ok(()));
         if let Some(world) = world
             && world.disk_fails()
-            && let Some(part) = failed_write(count, || world.random())
+            && let Some(part) =
+                failed_write(start..start + count, disk.content(self.entry)?.len() as u64, || world.random())
         {
             world.report_disk_error(|| describe_failure(&disk.name_of(self.entry, &self.path), Some(part)));
             (stored, result) = (part, Err(io::Error::from_raw_os_error(libc::EIO)));

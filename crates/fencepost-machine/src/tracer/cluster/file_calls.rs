@@ -30,13 +30,16 @@ impl Step<'_> {
             request.write = Some(range).filter(|_| !self.disk.is_mild);
             return self.begin_sync(id, call, request);
         }
-        let failure = self.disk.failure_draws().and_then(|draw| failed_write(range.end - range.start, draw));
+        let failure = self
+            .disk
+            .failure_draws()
+            .and_then(|draw| failed_write(range.clone(), file.status.st_size as u64, draw));
         let Some((part, path)) = failure.and_then(|part| Some((part, self.disk.path_of(file)?))) else {
             self.disk.record_write(call, file, range);
             return pass(id);
         };
         let can_be_short = matches!(name, "write" | "pwrite64") && !flags.contains(OFlag::O_DIRECT);
-        let part = if can_be_short { part.min(1 << 20) } else { 0 };
+        let part = if can_be_short { part } else { 0 };
         self.life
             .wires
             .emit(MachineOutput::DiskError(describe_failure(&self.disk.short(&path), Some(part))))?;
