@@ -29,6 +29,9 @@ fn a_power_cut_loses_what_was_not_synced_and_a_kill_does_not() {
 fn a_rename_needs_a_sync_of_its_folder() {
     assert!(broken("renames-without-sync", &crashes("power-cut")).contains("fencing"));
     assert_eq!(broken("renames", &crashes("power-cut")), "");
+    let project = toy("renames-without-sync", &crashes("power-cut"));
+    project.write("systems/toy.toml", system_file("renames-without-sync") + "dirsync = true");
+    project.run("run case").expect(0, &["nothing broke"]);
 }
 
 #[test]

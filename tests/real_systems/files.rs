@@ -27,7 +27,7 @@ fn a_system_joins_any_scenario_and_is_found_again_by_its_name() {
 fn a_mistake_in_the_file_is_named_before_anything_runs() {
     let project = toy("none", "");
     for (old, new, message) in [
-        ("format = 1", "format = 3", "newer than this fencepost"),
+        ("format = 1", "format = 4", "newer than this fencepost"),
         ("tokens", "token", "unknown field `token`"),
         ("servers = 1", "servers = 0", "0 servers are not possible"),
         ("servers = 1", "servers = 99999999999", "at most 32"),

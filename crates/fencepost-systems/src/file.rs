@@ -9,7 +9,7 @@ use std::path::{Component, Path, PathBuf};
 use toml::Spanned;
 
 /// The newest format of system files.
-pub const SYSTEM_FORMAT: u32 = 2;
+pub const SYSTEM_FORMAT: u32 = 3;
 
 const MAX_SERVERS: u64 = 32;
 const MAX_SETTLE: Span = Span::from_secs(600);
@@ -28,6 +28,8 @@ pub struct SystemFile {
     pub(crate) about: Option<String>,
     #[serde(default)]
     pub(crate) tokens: bool,
+    #[serde(default)]
+    pub(crate) dirsync: bool,
     servers: Spanned<u64>,
     server: Text,
     prepare: Option<Text>,

@@ -141,6 +141,8 @@ impl Programs {
             let machine = cluster.add_machine(&entry.name)?;
             if !plan.has_harsh_io() {
                 cluster.keep_names_and_lengths(machine);
+            } else if system.file.dirsync {
+                cluster.keep_names(machine);
             }
             values.insert(entry.name.to_string(), cluster.address(machine).to_string());
             machines.push((ProcessId(index), entry.name.clone(), machine));

@@ -69,6 +69,10 @@ impl Cluster {
         match *self {}
     }
 
+    pub fn keep_names(&mut self, _: MachineId) {
+        match *self {}
+    }
+
     pub fn set_disk_errors(&mut self, _: MachineId, _: Option<u64>) {
         match *self {}
     }

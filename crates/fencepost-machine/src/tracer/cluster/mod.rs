@@ -273,6 +273,11 @@ impl Cluster {
         self.machines[machine.0].disk.is_mild = true;
     }
 
+    /// Makes the names of the machine's files durable at once, as the mount option `dirsync` does.
+    pub fn keep_names(&mut self, machine: MachineId) {
+        self.machines[machine.0].disk.has_dirsync = true;
+    }
+
     /// Makes some writes and syncs fail, as the seed decides. `None` ends that.
     pub fn set_disk_errors(&mut self, machine: MachineId, seed: Option<u64>) {
         self.machines[machine.0].disk.errors = seed;

@@ -35,6 +35,8 @@ pub(super) struct Disk {
     pub folder: PathBuf,
     /// Whether names and lengths are durable at once, as in plans before format 3.
     pub is_mild: bool,
+    /// Whether each change of a name is synced at once.
+    pub has_dirsync: bool,
     /// The seed for the next failure; `None` while the disk works.
     pub errors: Option<u64>,
     /// The real folder for files whose removal may be undone. No program sees it.

@@ -99,7 +99,7 @@ impl Disk {
             "truncate" => self.plan_resize(&link_to(&resolve(id, &first()?)?), second)?.map(Intent::Resize),
             "ftruncate" => self.plan_resize(&descriptor, second)?.map(Intent::Resize),
             "fallocate" => self.allocating(&descriptor, second as i32, third, fourth)?.map(Intent::Resize),
-            _ if self.is_mild => None,
+            _ if self.is_mild || self.has_dirsync => None,
             "mkdir" | "mkdirat" | "mknod" | "mknodat" | "link" | "linkat" | "symlink" | "symlinkat" => {
                 self.place(id, &last()?)?.map(|path| Intent::Name(NameChange::Created(path)))
             }
@@ -182,7 +182,7 @@ impl Disk {
             self.mapped.remove(&file);
             if self.is_mild || matches!(intent, Some(Intent::Create)) {
                 self.forget(file);
-                let path = self.real_path(&link).filter(|_| !self.is_mild);
+                let path = self.real_path(&link).filter(|_| !self.is_mild && !self.has_dirsync);
                 intent = path.map(|path| Intent::Name(NameChange::Created(path)));
             }
         }
