@@ -29,6 +29,22 @@ fn a_power_cut_loses_what_was_not_synced_and_a_kill_does_not() {
 fn a_rename_needs_a_sync_of_its_folder() {
     assert!(broken("renames-without-sync", &crashes("power-cut")).contains("fencing"));
     assert_eq!(broken("renames", &crashes("power-cut")), "");
+    let project = toy("renames-without-sync", &crashes("power-cut"));
+    project.write("systems/toy.toml", system_file("renames-without-sync") + "dirsync = true");
+    project.run("run case").expect(0, &["nothing broke"]);
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
+fn an_old_plan_loses_no_name() {
+    let project = toy("renames-without-sync", &crashes("power-cut"));
+    let plan = project.run("replay case/toy@0 --plan").stdout;
+    let mut plan: serde_json::Value = serde_json::from_str(&plan).unwrap();
+    for (format, code) in [(2, 0), (3, 1)] {
+        plan["format"] = format.into();
+        project.write("plan.json", plan.to_string());
+        project.run("replay plan.json").expect(code, &["repeats exactly"]);
+    }
 }
 
 #[test]
