@@ -1,29 +1,15 @@
 //! The interface that a lock system implements for the simulator: its servers and its client code, as models
 //! or as real programs.
 
-use crate::invariant::Invariant;
+use crate::stated_promises::StatedPromises;
 use crate::{FaultOutcome, Projection, Server, SimEnv, WithDescriptor, WithProjection};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{
-    Descriptor, FaultKind, LockKind, Plan, ProcessId, Roster, UnclearReason, UnusedSettings,
-};
+use fencepost_model::{Descriptor, LockKind, Plan, ProcessId, Roster, UnclearReason, UnusedSettings};
 use std::rc::Rc;
 use std::sync::Arc;
 
 pub(crate) type StartedPrograms = Result<Option<Box<dyn RealRun>>, NotStarted>;
-
-/// The promises in the file of a real system, or in the code of a service. Where that is silent, the usual ones apply.
-#[doc(hidden)]
-#[derive(Clone, Debug, Default)]
-pub struct StatedPromises {
-    pub properties: Option<Vec<&'static str>>,
-    /// The faults under which the properties have to hold.
-    pub faults: Option<Vec<FaultKind>>,
-    /// The faults of files that a service has to survive.
-    pub file_faults: Vec<FaultKind>,
-    pub invariants: Vec<Invariant>,
-}
 
 /// A lock together with the servers it needs, as it runs in the simulated world.
 pub trait SimSystem: Send + Sync {

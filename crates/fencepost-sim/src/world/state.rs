@@ -13,7 +13,7 @@ use crate::ordinary::StdLibrary;
 use crate::owners::Clients;
 use crate::packet::Message;
 use crate::projection::Projection;
-use crate::system::StatedPromises;
+use crate::stated_promises::StatedPromises;
 use crate::topology::Topology;
 use fencepost_model::{
     BeliefEnd, Budget, Call, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
