@@ -1,9 +1,9 @@
-//! openraft's log and vote, in one file that only grows. A power cut may tear its end.
+//! openraft's log and vote, in one file that only grows. A power cut may tear its end, or leave zeros there.
 
 use crate::bug::Bug;
-use crate::rpc::{receive, send};
+use crate::report;
 use crate::types::{Stored, Types};
-use fencepost_io::fs::File;
+use fencepost_io::fs::{self, File};
 use openraft::storage::{LogFlushed, RaftLogStorage};
 use openraft::{Entry, LogId, LogState, RaftLogReader, StorageIOError, Vote};
 use serde::{Deserialize, Serialize};
@@ -12,7 +12,7 @@ use std::io;
 use std::ops::RangeBounds;
 use std::path::Path;
 use std::sync::{Arc, Mutex};
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::AsyncWriteExt;
 
 #[derive(Serialize, Deserialize)]
 enum Record {
@@ -20,6 +20,32 @@ enum Record {
     Entries(Vec<Entry<Types>>),
     /// Removes the entries from this index on.
     Truncate(u64),
+}
+
+impl Record {
+    /// Encodes the record behind its checksum and its length.
+    fn encode(&self) -> postcard::Result<Vec<u8>> {
+        let body = postcard::to_allocvec(self)?;
+        postcard::to_allocvec(&(crc32fast::hash(&body), body))
+    }
+
+    /// Returns the first record and the bytes after it; `None` if it is incomplete or damaged.
+    fn decode(bytes: &[u8]) -> Option<(Record, &[u8])> {
+        let ((checksum, body), rest) = postcard::take_from_bytes::<(u32, &[u8])>(bytes).ok()?;
+        if checksum != crc32fast::hash(body) {
+            return None;
+        }
+        Some((postcard::from_bytes(body).ok()?, rest))
+    }
+
+    /// The first index of the log that this record changes.
+    fn first_index(&self) -> Option<u64> {
+        match self {
+            Record::Vote(_) => None,
+            Record::Entries(new) => new.first().map(|entry| entry.log_id.index),
+            Record::Truncate(index) => Some(*index),
+        }
+    }
 }
 
 #[derive(Clone, Default)]
@@ -33,22 +59,29 @@ pub struct Journal {
 }
 
 impl Journal {
+    /// Copies the intact records to a new file. After a failed sync, the old file may show data that no later sync saves.
     pub async fn open(folder: &Path, bug: Option<Bug>) -> io::Result<Journal> {
-        let mut file =
-            File::options().read(true).append(true).create(true).open(folder.join("journal")).await?;
-        let mut bytes = Vec::new();
-        file.read_to_end(&mut bytes).await?;
+        let (path, copy) = (folder.join("journal"), folder.join("journal.new"));
+        let bytes = if fs::try_exists(&path).await? { fs::read(&path).await? } else { Vec::new() };
+        let file = File::create(&copy).await?;
         let mut journal = Journal { file, vote: None, entries: Entries::default(), bug };
-        let (mut rest, mut whole) = (bytes.as_slice(), 0);
-        while let Ok(record) = receive(&mut rest).await {
+        let mut rest = bytes.as_slice();
+        while let Some((record, after)) = Record::decode(rest) {
             journal.remember(record);
-            whole = bytes.len() - rest.len();
+            rest = after;
         }
-        // What was read may have been only in the memory of the operating system.
-        journal.file.set_len(whole as u64).await?;
+        journal.file.write_all(&bytes[..bytes.len() - rest.len()]).await?;
+        journal.file.flush().await?;
         journal.file.sync_all().await?;
+        fs::rename(copy, path).await?;
         File::open(folder).await?.sync_all().await?;
+        report::recovered(journal.vote, journal.last_id());
+        report::log(&journal.entries.0.lock().unwrap(), 0);
         Ok(journal)
+    }
+
+    fn last_id(&self) -> Option<LogId<u64>> {
+        self.entries.0.lock().unwrap().values().next_back().map(|entry| entry.log_id)
     }
 
     fn remember(&mut self, record: Record) {
@@ -63,12 +96,16 @@ impl Journal {
     async fn write(&mut self, record: Record) -> Stored<()> {
         let skips_sync = self.bug == Some(Bug::NoSync) && matches!(record, Record::Entries(_));
         let written = async {
-            send(&mut self.file, &record).await?;
+            self.file.write_all(&record.encode().map_err(io::Error::other)?).await?;
             self.file.flush().await?;
             if skips_sync { Ok(()) } else { self.file.sync_data().await }
         };
         written.await.map_err(|error| StorageIOError::write(&error))?;
+        let changed = record.first_index();
         self.remember(record);
+        if let Some(from) = changed {
+            report::log(&self.entries.0.lock().unwrap(), from);
+        }
         Ok(())
     }
 }
@@ -92,8 +129,7 @@ impl RaftLogStorage<Types> for Journal {
     type LogReader = Entries;
 
     async fn get_log_state(&mut self) -> Stored<LogState<Types>> {
-        let last_log_id = self.entries.0.lock().unwrap().values().next_back().map(|entry| entry.log_id);
-        Ok(LogState { last_purged_log_id: None, last_log_id })
+        Ok(LogState { last_purged_log_id: None, last_log_id: self.last_id() })
     }
 
     async fn get_log_reader(&mut self) -> Entries {

@@ -3,6 +3,7 @@
 mod bug;
 mod client;
 mod journal;
+mod report;
 mod rpc;
 mod server;
 mod table;

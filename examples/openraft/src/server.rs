@@ -2,11 +2,13 @@
 
 use crate::bug::Bug;
 use crate::journal::Journal;
+use crate::report;
 use crate::rpc::{Answer, Network, Request, receive, send};
 use crate::table::{Leases, Table};
 use crate::types::{Command, Types, Verb};
+use fencepost_io::Cluster;
 use fencepost_io::net::{TcpListener, TcpStream};
-use fencepost_io::{Cluster, report_leader};
+use openraft::raft::{AppendEntriesRequest, AppendEntriesResponse, VoteRequest, VoteResponse};
 use openraft::{BasicNode, Config, Raft, SnapshotPolicy};
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -19,7 +21,7 @@ use tokio::time::{Instant, sleep, sleep_until, timeout};
 /// The longest that the leader lets a client wait for a lock before it refuses.
 pub const LONGEST_WAIT: Duration = Duration::from_millis(400);
 
-type Outcome = Result<(), Box<dyn Error + Send + Sync>>;
+type Outcome<T = ()> = Result<T, Box<dyn Error + Send + Sync>>;
 
 #[derive(Clone)]
 struct Node {
@@ -58,11 +60,28 @@ impl Node {
     async fn converse(mut self, mut stream: TcpStream) -> Outcome {
         loop {
             match receive(&mut stream).await? {
-                Request::Append(it) => send(&mut stream, &self.raft.append_entries(it).await?).await?,
-                Request::Vote(it) => send(&mut stream, &self.raft.vote(it).await?).await?,
+                Request::Append(it) => send(&mut stream, &self.append(it).await?).await?,
+                Request::Vote(it) => send(&mut stream, &self.vote(it).await?).await?,
                 Request::Lock(command) => send(&mut stream, &self.propose(command).await).await?,
             }
         }
+    }
+
+    async fn append(&self, request: AppendEntriesRequest<Types>) -> Outcome<AppendEntriesResponse<u64>> {
+        let (vote, last) = (request.vote, request.entries.last().map(|it| it.log_id).or(request.prev_log_id));
+        let response = self.raft.append_entries(request).await?;
+        if response.is_success() {
+            report::ack(vote, last);
+        }
+        Ok(response)
+    }
+
+    async fn vote(&self, request: VoteRequest<u64>) -> Outcome<VoteResponse<u64>> {
+        let response = self.raft.vote(request).await?;
+        if response.vote_granted {
+            report::vote(response.vote);
+        }
+        Ok(response)
     }
 
     async fn propose(&mut self, command: Command) -> Answer {
@@ -82,12 +101,12 @@ impl Node {
         }
     }
 
-    /// Ends leases whenever this node leads. Fails if openraft has stopped.
+    /// Ends leases whenever this node leads. Fails as soon as openraft stops, as it does after a disk error.
     async fn lead(mut self, ttl: Duration) -> Outcome {
         let mut roles = self.raft.server_metrics();
         loop {
             let vote = roles.wait_for(|it| it.state.is_leader()).await?.vote;
-            report_leader(vote.leader_id().term);
+            report::leader(vote);
             tokio::select! {
                 deposed = roles.wait_for(|it| it.vote != vote) => drop(deposed?),
                 failed = self.end_leases(ttl) => return failed,

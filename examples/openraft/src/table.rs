@@ -1,6 +1,7 @@
 //! The state machine: one lease for each lock. It is only in memory, and a restart replays the log.
 
 use crate::bug::Bug;
+use crate::report;
 use crate::types::{Command, Stored, Types, Verb};
 use openraft::storage::RaftStateMachine;
 use openraft::{
@@ -76,6 +77,7 @@ impl RaftStateMachine<Types> for Table {
                     self.leases.send_modify(|all| token = self.execute(all, it, log_id.index))
                 }
             }
+            report::applied(log_id, token);
             token
         };
         Ok(entries.into_iter().map(apply).collect())
