@@ -4,11 +4,11 @@
 
 mod causes;
 mod disk;
+mod examples;
 mod like_tokio;
 mod old_plans;
 mod on_raft;
 mod on_tokio;
-mod openraft;
 mod ordinary_rust;
 mod protocol_only;
 mod tcp;

@@ -58,12 +58,7 @@ fn the_code_in_the_guide_is_compiled() {
     succeed(project.command("new lock mine --template quorum --checkout").arg(ROOT));
     let words = |code: &str| code.split_whitespace().collect::<String>();
     let files = ["lib", "server", "client"].map(|name| project.read(&format!("mine/src/{name}.rs")));
-    let compiled = words(
-        &(files.concat()
-            + include_str!("on_raft.rs")
-            + include_str!("protocol_only.rs")
-            + include_str!("together.rs")),
-    );
+    let compiled = words(&(files.concat() + include_str!("together.rs")));
     let blocks =
         Vec::from_iter(GUIDE.split("```rust").skip(1).map(|block| block.split("```").next().unwrap()));
     assert!(blocks.len() > 2);

@@ -74,6 +74,23 @@ pub const STEPS: &[(&str, StepAction)] = &[
             ],
         ),
     ),
+    // It shares the build of the other example.
+    (
+        "multi-paxos lints",
+        StepAction::Cargo(
+            Madsim,
+            &[
+                "clippy",
+                "--manifest-path",
+                "examples/multi-paxos/Cargo.toml",
+                "--target-dir",
+                "examples/openraft/target",
+                "--",
+                "-D",
+                "warnings",
+            ],
+        ),
+    ),
     ("documentation", StepAction::Cargo(Madsim, &["doc", "--workspace", "--no-deps"])),
 ];
 

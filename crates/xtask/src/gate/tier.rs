@@ -63,6 +63,7 @@ mod tests {
                 "tokio lints",
                 "io lints",
                 "openraft lints",
+                "multi-paxos lints",
                 "documentation"
             ]
         );
