@@ -7,7 +7,8 @@ use crate::grid::safety::Safety;
 use crate::sentence;
 use fencepost_explore::harm_rank;
 use fencepost_model::{Assumption, Gate, ServerReport, Span};
-use fencepost_sweep::{Exit, Partition};
+use fencepost_scenario::{FENCED, Variant};
+use fencepost_sweep::{Exit, Harm, Partition};
 use fencepost_verify::{BrokenPromise, Coverage, Limit, Situation, Subject, Tally};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -61,6 +62,11 @@ pub struct LockAnswer {
     pub invariants: BTreeSet<String>,
 }
 
+/// Whether a user's service hands out tokens that the resource ignores.
+fn has_unchecked_tokens(variant: &Variant) -> bool {
+    variant.kind.is_service() && variant.features().tokens && variant.gate == Gate::None
+}
+
 fn settings_of(Subject { variant, job, .. }: &Subject) -> String {
     let time = |words: &str, time: Option<Span>| time.map(|time| format!("{words} {}", as_set(time)));
     let all = [
@@ -69,7 +75,9 @@ fn settings_of(Subject { variant, job, .. }: &Subject) -> String {
         time("work up to", job.work),
         time("latency up to", job.latency),
         Some(counted(variant.server_count(), "server")),
-        Some(if variant.gate == Gate::None {
+        Some(if has_unchecked_tokens(variant) {
+            format!("no fencing (`{}{FENCED}` checks the tokens)", variant.descriptor.name)
+        } else if variant.gate == Gate::None {
             "no fencing".to_owned()
         } else {
             format!("gate {}", variant.gate.word())
@@ -87,6 +95,13 @@ impl LockAnswer {
             doubts.insert(format!("in {case}, {}", sentence::why(reason)));
         }
         doubts.extend(subject.not_taken.iter().cloned());
+        let mut limits = worst_first(limits.iter().map(LimitReport::of).collect());
+        for limit in limits
+            .iter_mut()
+            .filter(|it| has_unchecked_tokens(&subject.variant) && it.harm() <= Harm::Exclusion)
+        {
+            "check the tokens".clone_into(&mut limit.cure);
+        }
         let is_lost = broken.is_empty() && tally.broken_count() > 0;
         LockAnswer {
             name: subject.variant.name.clone(),
@@ -110,7 +125,7 @@ impl LockAnswer {
             gate: subject.variant.gate,
             assumed_for_data: subject.assumed_for_data(),
             contradictions: subject.contradictions.clone(),
-            limits: worst_first(limits.iter().map(LimitReport::of).collect()),
+            limits,
         }
     }
 
