@@ -190,6 +190,21 @@ fn a_fault_hits_the_server_whose_step_it_waits_for() {
     assert_eq!(Trial::of(acting(script), &stored).run(0, false).fault_outcomes, [FaultOutcome::NotFired]);
 }
 
+#[test]
+fn a_fault_that_could_never_find_its_server_is_refused() {
+    for (fault, help) in [
+        ("at = '1s', kill.who = 'that-server'", "no server sets"),
+        ("on = { event = 'voted', owner = 'c1.1' }, kill.who = 'leader'", "remove `owner`"),
+    ] {
+        let text = format!("title = 'A test'\nlock = 'raft'\nfault = [{{ {fault} }}]");
+        let mistakes =
+            fencepost::scenario::parse("test", "test", &text, &fencepost::catalogue().vocabulary())
+                .err()
+                .unwrap();
+        assert!(mistakes.render(false).contains(help));
+    }
+}
+
 thread_local! {
     /// The attempt of the only client. Each run has a thread of its own.
     static ATTEMPT: std::cell::Cell<u64> = const { std::cell::Cell::new(0) };

@@ -1,6 +1,6 @@
 //! Tests the worlds that `verify` draws, for shipped locks and for services.
 
-use fencepost::model::{Fault, Placement, Plan, PlannedFault};
+use fencepost::model::{EventKind, Fault, LogChange, Placement, Plan, PlannedFault, StoreEvent, Target};
 use fencepost::sim::{FaultOutcome, Runtime};
 use fencepost::{Catalogue, ScenarioIndex};
 use fencepost_explore::ScenarioDraft;
@@ -68,6 +68,27 @@ fn every_trigger_that_is_drawn_does_fire() {
             "{lock}: {has_fired:?}"
         );
     }
+}
+
+#[test]
+fn leaders_change_in_a_row_and_holders_renew_beside_a_leader_that_is_cut_off() {
+    let catalogue = catalogue();
+    let (plans, run) = (plans(&catalogue, "raft", 200..240), |plan| {
+        run_guarded(&catalogue, plan, Runtime::best(), true).unwrap()
+    });
+    let is_election = |kind: &EventKind| {
+        matches!(kind, EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }))
+    };
+    assert!(
+        plans.iter().any(|plan| run(plan).history.iter().filter(|it| is_election(&it.kind)).count() >= 5)
+    );
+    let together = Target::Group(vec![Target::Leader, Target::Holder]);
+    let mut splits =
+        plans.iter().filter(|plan| plan.faults.iter().any(|it| it.what.target() == Some(&together)));
+    assert!(splits.any(|plan| {
+        let seen = run(plan).judgement.seen;
+        ["extension", "failover", "hand-over"].iter().all(|word| seen.iter().any(|it| it == word))
+    }));
 }
 
 #[test]

@@ -39,7 +39,7 @@ pub struct Subject {
     /// The names of a service's own invariants.
     pub invariants: Vec<&'static str>,
     /// The faults of files that a service has to survive.
-    pub(crate) file_faults: Vec<FaultKind>,
+    pub file_faults: Vec<FaultKind>,
     pub(crate) features: Features,
     pub(crate) servers: Vec<MachineSpec>,
     claims: Vec<Claim>,

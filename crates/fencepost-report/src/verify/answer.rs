@@ -6,7 +6,7 @@ use crate::formatting::{as_set, counted, list};
 use crate::grid::safety::Safety;
 use crate::sentence;
 use fencepost_explore::harm_rank;
-use fencepost_model::{Assumption, Gate, ServerReport, Span};
+use fencepost_model::{Assumption, FaultKind, Gate, ServerReport, Span};
 use fencepost_scenario::{FENCED, Variant};
 use fencepost_sweep::{Exit, Harm, Partition};
 use fencepost_verify::{BrokenPromise, Coverage, Limit, Situation, Subject, Tally};
@@ -60,6 +60,9 @@ pub struct LockAnswer {
     /// A service's own invariants. Some run has to check each.
     #[serde(default)]
     pub invariants: BTreeSet<String>,
+    /// The damage to disks that a service says it tolerates. Some run has to inject each.
+    #[serde(default)]
+    pub tolerated_damage: BTreeSet<String>,
 }
 
 /// Whether a user's service hands out tokens that the resource ignores.
@@ -120,6 +123,12 @@ impl LockAnswer {
             repeats: !is_lost && !tally.has_diverged,
             stopped: false,
             settings: settings_of(subject),
+            tolerated_damage: subject
+                .file_faults
+                .iter()
+                .filter(|it| **it != FaultKind::DiskError)
+                .map(|it| it.word().to_owned())
+                .collect(),
             possible_reports: subject.possible_reports(),
             invariants: subject.invariants.iter().map(|it| (*it).to_owned()).collect(),
             gate: subject.variant.gate,
@@ -161,6 +170,7 @@ impl LockAnswer {
     /// The reasons why the lock has not earned a pass. A part leaves the situations to the whole.
     pub fn unclear(&self) -> Vec<String> {
         let untried = self.tolerates.iter().flat_map(|all| all.difference(&self.coverage.survived));
+        let untried = untried.chain(self.tolerated_damage.difference(&self.coverage.inside.faults));
         let missing = self.required.difference(&self.coverage.reached).map(|it| it.meaning().to_owned());
         let missing = Vec::from_iter(missing.chain(untried.map(|fault| format!("a tolerated `{fault}`"))));
         let own = [

@@ -6,7 +6,7 @@ use super::frame::ordinary_latency;
 use super::rehearsal::Rehearsal;
 use super::targets::{all_servers, any_server, role};
 use super::triggers::{at_point, nth, on, repeated};
-use super::{EASY_SYNC, TimedFault, workload};
+use super::{EASY_SYNC, TimedFault, WORLDS_PER_BATCH, workload};
 use crate::subject::Subject;
 use fencepost_model::TriggerEvent::{AcquireSent, Acquired, Committed, Elected, Snapshot, Voted};
 use fencepost_model::{
@@ -39,8 +39,9 @@ pub(super) fn draw(
     let election = rehearsal.election.unwrap_or(percent(lease, 25)).max(Span::from_millis(20));
     let (churn, tenure) =
         (dice.percent_of(election, 500, 2_000), dice.percent_of(lease.max(election), 400, 800));
-    // A long lease makes these worlds longer, and so rarer.
-    let holds_long = dice.between(1, tenure.0 + churn.0) <= churn.0 / 2 + (tenure.0 / 8).min(churn.0);
+    // A long lease makes these worlds longer, and so rarer. Half of the batches begin with one, whatever it costs.
+    let holds_long = dice.between(1, tenure.0 + churn.0) <= churn.0 / 2 + (tenure.0 / 8).min(churn.0)
+        || number.is_multiple_of(WORLDS_PER_BATCH) && Dice::new(!number).one_in(2);
     let latency = subject.job.latency.unwrap_or(dice.percent_of(ordinary_latency(subject), 10, 100));
     let length = if holds_long { tenure } else { churn };
     let stage = Stage { subject, rehearsal, dice, lease, election, latency, length };
