@@ -42,7 +42,7 @@ fn it_passes_its_own_test() {
 /// A server with an empty disk votes at once, and for old tokens.
 #[test]
 fn it_is_blamed_for_an_empty_disk_only_if_it_says_that_it_tolerates_one() {
-    let answer = super::blame(system().tolerating_wipe(), 1.0);
+    let answer = super::blame(system().tolerating_wipe(), 0.2);
     assert!(answer.contains("lost all its files"), "{answer}");
     let untried = fencepost::verify("mine", system().tolerating_wipe()).effort(0.001).run().unwrap();
     assert!(

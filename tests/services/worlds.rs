@@ -31,6 +31,17 @@ fn trigger_of(fault: &PlannedFault) -> Option<String> {
     }
 }
 
+/// A fault with the same trigger, which fits into any plan.
+fn at_its_first_turn(fault: &PlannedFault) -> PlannedFault {
+    let mut harmless = PlannedFault { what: Fault::Jump { who: Target::Clients, by: 0 }, ..fault.clone() };
+    match &mut harmless.place {
+        Placement::On(trigger) => (trigger.nth, trigger.owner) = (1, None),
+        Placement::AtPoint(point) => (point.nth, point.who) = (1, None),
+        _ => return fault.clone(),
+    }
+    harmless
+}
+
 #[test]
 fn every_trigger_that_is_drawn_does_fire() {
     let (catalogue, of_logs) =
@@ -42,38 +53,30 @@ fn every_trigger_that_is_drawn_does_fire() {
         ("redlock", &["granted", "send extend"]),
         ("template", &["sync", "deliver acquire-reply"]),
     ] {
-        let mut has_fired = BTreeMap::new();
-        for mut plan in plans(&catalogue, lock, 0..3_000) {
-            // A rare point may be drawn only once, and then for a turn that its short run lacks.
-            for fault in &mut plan.faults {
-                if let Placement::AtPoint(point) = &mut fault.place {
-                    (point.nth, point.who) = (1, None);
-                }
-            }
-            if plan.faults.iter().filter_map(trigger_of).any(|trigger| has_fired.get(&trigger) != Some(&true))
-            {
-                let run = run_guarded(&catalogue, &plan, Runtime::best(), false).unwrap();
-                for (trigger, outcome) in plan
-                    .faults
-                    .iter()
-                    .zip(run.fault_outcomes)
-                    .filter_map(|(it, outcome)| Some((trigger_of(it)?, outcome)))
-                {
-                    *has_fired.entry(trigger).or_default() |= matches!(outcome, FaultOutcome::Fired { .. });
-                }
+        let (plans, mut waiting) = (plans(&catalogue, lock, 0..3_000), BTreeMap::new());
+        for fault in plans.iter().flat_map(|plan| &plan.faults) {
+            waiting.extend(trigger_of(fault).map(|name| (name, at_its_first_turn(fault))));
+        }
+        assert!(required.iter().all(|name| waiting.contains_key(*name)), "{lock}: {:?}", waiting.keys());
+        // A rare trigger may be drawn only for a world that ends too soon, so every run gets those that still wait.
+        for mut plan in plans.into_iter().take(300) {
+            if !waiting.is_empty() {
+                plan.faults.splice(..0, waiting.values().cloned());
+                let mut outcomes = run_guarded(&catalogue, &plan, Runtime::best(), false)
+                    .unwrap()
+                    .fault_outcomes
+                    .into_iter();
+                waiting.retain(|_, _| !matches!(outcomes.next(), Some(FaultOutcome::Fired { .. })));
             }
         }
-        assert!(
-            has_fired.values().all(|it| *it) && required.iter().all(|it| has_fired.contains_key(*it)),
-            "{lock}: {has_fired:?}"
-        );
+        assert!(waiting.is_empty(), "{lock}: {:?}", waiting.keys());
     }
 }
 
 #[test]
 fn leaders_change_in_a_row_and_holders_renew_beside_a_leader_that_is_cut_off() {
     let catalogue = catalogue();
-    let (plans, run) = (plans(&catalogue, "raft", 200..240), |plan| {
+    let (plans, run) = (plans(&catalogue, "raft", 200..400), |plan| {
         run_guarded(&catalogue, plan, Runtime::best(), true).unwrap()
     });
     let is_election = |kind: &EventKind| {

@@ -54,7 +54,7 @@ impl Situation {
     pub fn required_of(subject: &Subject) -> BTreeSet<Situation> {
         let (features, has_servers) = (subject.features, !subject.servers.is_empty());
         let is_observed = has_servers && !subject.is_real() && !subject.is_service();
-        let has_lease = subject.lease().is_some();
+        let has_lease = subject.variant.lease().is_some();
         let extends = has_lease && (features.extend || features.keep_alive);
         let is_required = |situation: &Situation| match situation {
             Situation::Contention | Situation::HandOver | Situation::Death => true,

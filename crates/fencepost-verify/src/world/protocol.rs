@@ -196,14 +196,40 @@ impl Stage<'_> {
     }
 
     /// At most one damaged or empty disk, if the service says that it tolerates that.
-    fn damage(&self) -> Option<TimedFault> {
-        let (who, restart_after) = (any_server(), Some(range(Span::ZERO, self.election)));
-        let fault = self.dice.pick(&[
-            Fault::Corrupt { who: who.clone(), restart_after: restart_after.clone() },
-            Fault::Wipe { who, restart_after },
-        ]);
-        let is_wanted = self.subject.file_faults.contains(&fault.kind()) && !self.dice.one_in(3);
-        is_wanted.then(|| (Timing::At(range(Span::ZERO, percent(self.length, 70))), fault))
+    ///
+    /// It matters most on the only server that two majorities share. So one minority is often away before, and another afterwards.
+    fn damage(&self) -> Vec<TimedFault> {
+        let Stage { ref dice, subject, election, lease, length, .. } = *self;
+        let kind = dice.pick(&[FaultKind::Corrupt, FaultKind::Wipe]);
+        if !subject.file_faults.contains(&kind) || dice.one_in(3) {
+            return Vec::new();
+        }
+        let mut others = Vec::from_iter(subject.servers.iter().map(|it| role(&it.name)));
+        let who = others.swap_remove(dice.between(1, others.len() as u64) as usize - 1);
+        let (moment, restart_after) =
+            (dice.percent_of(length, 10, 60), Some(dice.up_to(dice.percent_of(election, 1, 100))));
+        let at = |time| Timing::At(range(time, time));
+        let damage = if kind == FaultKind::Wipe {
+            Fault::Wipe { who, restart_after }
+        } else {
+            Fault::Corrupt { who, restart_after }
+        };
+        let mut all = vec![(at(moment), damage)];
+        if others.len() > 1 && !dice.one_in(4) {
+            let (before, away) =
+                (others.split_off(others.len().div_ceil(2)), dice.percent_of(moment, 20, 100));
+            let (who, hold) = (TargetSpec::List(before), range(away, away));
+            let absence = match dice.one_in(3) {
+                true => Fault::Kill { who, restart_after: Some(hold) },
+                false => Fault::Partition { who, split: Split::Isolate, direction: Direction::Both, hold },
+            };
+            all.push((at(moment.saturating_sub(away)), absence));
+            all.push((
+                at(moment),
+                self.crash(TargetSpec::List(others), (lease + election).saturating_mul(3)),
+            ));
+        }
+        all
     }
 
     /// The time from a step to its fault: none, or that of a few messages and syncs.
