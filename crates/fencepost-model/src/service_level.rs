@@ -20,6 +20,8 @@ pub struct ServiceLevel {
     /// Time limits for granting and freeing the lock that are valid only until the first failover. Used if
     /// the lock states no limits that are always valid.
     pub bounds_before_failover: Option<Bounds>,
+    /// The limit for a hand-over while a fault is in force; `None` if it is the same as without faults.
+    pub hand_over_during_faults: Option<Span>,
 }
 
 /// The effect on a holder of a store outage that is much shorter than its lease.
@@ -44,6 +46,7 @@ impl ServiceLevel {
             after_outage: AfterOutage::Renews,
             cleans_up: true,
             bounds_before_failover: None,
+            hand_over_during_faults: None,
         }
     }
 

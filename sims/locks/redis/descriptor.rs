@@ -83,5 +83,6 @@ fn service_level(settings: &Settings) -> Option<ServiceLevel> {
         },
         cleans_up: settings.clean_up,
         bounds_before_failover: Some(bounds),
+        hand_over_during_faults: None,
     })
 }

@@ -38,7 +38,12 @@ fn features(settings: &Settings) -> Features {
     Features {
         deadline: settings.has_deadline(),
         extend: true,
-        service_level: Some(ServiceLevel { renewal: settings.renew, bounds_before_failover, ..level }),
+        service_level: Some(ServiceLevel {
+            renewal: settings.renew,
+            bounds_before_failover,
+            hand_over_during_faults: Some(hand_over(&settings, tries_with_silent_node(&settings))),
+            ..level
+        }),
         loss_notice: settings.renew.is_some() && settings.loss_notice,
         ..Features::default()
     }
@@ -46,6 +51,19 @@ fn features(settings: &Settings) -> Features {
 
 /// The number of consecutive attempts that may fail because contenders split the votes.
 const TRIES: u64 = 10;
+
+/// While a node is silent, an attempt keeps its votes for a whole time-out. Contenders part by a random walk of
+/// their pauses, which takes the square of the steps that fit into it. Beyond the lease, nobody wins at all.
+fn tries_with_silent_node(settings: &RedlockSettings) -> u64 {
+    let steps = settings.node_timeout.0 / settings.retry_max.0.max(1);
+    if settings.node_timeout < settings.ttl { TRIES * steps.clamp(1, 5).pow(2) } else { TRIES }
+}
+
+/// The time for this many attempts, each with its clean-up and its pause.
+fn hand_over(settings: &RedlockSettings, tries: u64) -> Span {
+    let asking = settings.longest_acquire().saturating_mul(2);
+    (settings.retry_max + asking).saturating_mul(tries) + settings.silence().unwrap_or_default()
+}
 
 /// Returns the time limits for progress. `None` with replicas, because a failover has no time limit.
 fn bounds(settings: &Settings) -> Option<Bounds> {
@@ -55,16 +73,9 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 
 /// `None` if retries have no jitter, because contenders may then split the votes forever.
 fn bounds_before_failover(settings: &RedlockSettings) -> Option<Bounds> {
-    // Time for one attempt and its clean-up.
     let exchange = settings.node_timeout.saturating_mul(2);
-    let asking = exchange.saturating_mul(settings.sequential_requests());
-    // While a node is silent, an attempt keeps its votes for a whole time-out. Contenders part by a random walk of
-    // their pauses, which takes the square of the steps that fit into it. Beyond the lease, nobody wins at all.
-    let steps = settings.node_timeout.0 / settings.retry_max.0.max(1);
-    let tries = if settings.node_timeout < settings.ttl { TRIES * steps.clamp(1, 5).pow(2) } else { TRIES };
     settings.has_random_retries().then(|| Bounds {
-        hand_over: (settings.retry_max + asking).saturating_mul(tries)
-            + settings.silence().unwrap_or_default(),
+        hand_over: hand_over(settings, TRIES),
         // A dead holder's lock is free after `ttl`, plus margins for a slow server clock, Redis' expiry
         // cycle, and messages still in flight.
         dead_holder: settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1) + exchange,

@@ -134,7 +134,8 @@ impl Course {
         let with_slack = |limit: Span| limit + rules.call_time + state.health().clock_error(limit);
         let usual = with_slack(expiry + ALLOWANCE);
         let bounds = rules.bounds.filter(|_| rules.claim(property_name::KEEPS_SERVING).is_some());
-        let own = bounds.map(|bounds| with_slack(bounds.hand_over + bounds.orphan.max(expiry)));
+        let hand_over = rules.features.service_level.and_then(|level| level.hand_over_during_faults);
+        let own = bounds.map(|it| with_slack(hand_over.unwrap_or(it.hand_over) + it.orphan.max(expiry)));
         let missed = own.filter(|own| self.longest_steady.max(self.steady_now(outage, state)) > *own);
         let Some(bound) = missed.into_iter().chain((lasted > usual).then_some(usual)).min() else { return };
         let waited = rules.request_timeout().saturating_mul(self.silent_at_vote as u64);
