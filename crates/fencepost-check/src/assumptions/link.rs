@@ -5,11 +5,19 @@ use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT};
 use fencepost_model::{Assumption, Evidence, Site, Span, TenureId};
 
 /// The longest delay of the tenure's messages. Where a lock keeps its owners apart whatever the delays, only an
-/// operation that arrives after its owner has stopped can do harm, so no other message counts.
+/// operation that arrives after its owner has stopped can do harm, so no other message counts. Its replies can
+/// be false only if a late acquire has stored the lock again behind the caller's guard.
 pub(super) fn longest_delay(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let needs_timely_messages = |property| scope.claim_names(property, Assumption::BoundedDelay);
-    if scope.met.is_some() && ![EXCLUSIVE_GRANT, EXCLUSIVE_BELIEF].into_iter().any(needs_timely_messages) {
+    let tolerates_delays = ![EXCLUSIVE_GRANT, EXCLUSIVE_BELIEF].into_iter().any(needs_timely_messages);
+    if tolerates_delays && let Evidence::FalseReply { tag, .. } = scope.evidence {
+        let is_callers = tenure.attempt == tag.of_attempt() && tenure.belief.since.is_some();
+        if !is_callers || scope.state.tenures_of(*tag).last() == Some(id) {
+            return None;
+        }
+    }
+    if tolerates_delays && scope.met.is_some() {
         return Some((tenure.delay_past_belief, ExcessCause::Message(tenure.owner(), None)));
     }
     let Some(attempt) = scope.state.attempt(tenure.attempt) else {
