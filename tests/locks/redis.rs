@@ -168,7 +168,7 @@ fn without_an_expiry_nothing_is_extended() {
             me.release(guard).await;
         })
         .run();
-    assert_eq!(run.lines(&["c1:"])[1..], ["4ms c1: None Ok(())", "9s 6ms c1: Released"]);
+    assert_eq!(run.lines(&["c1:"])[1..], ["4ms c1: None Err(Unknown)", "9s 6ms c1: Released"]);
     assert_eq!(run.message_times("extend"), []);
 }
 

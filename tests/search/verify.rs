@@ -158,8 +158,18 @@ fn a_lock_that_does_not_repeat_cannot_pass() {
 fn no_shipped_lock_is_blamed() {
     let locks =
         CATALOGUE.descriptors().map(|lock| lock.name).filter(|it| !["none", "always", "never"].contains(it));
-    let locks = Vec::from_iter(locks);
-    let effort = crate::support::seeds(1, 400) as f64 / 400.0;
+    assert_none_is_blamed(&Vec::from_iter(locks), crate::support::seeds(1, 400) as f64 / 400.0);
+}
+
+/// redsync and go-lockfile can give two holders, and `advise` warns of that.
+#[test]
+fn no_preset_of_a_sound_library_is_blamed() {
+    let presets =
+        CATALOGUE.presets().iter().map(|it| it.name).filter(|it| !["redsync", "go-lockfile"].contains(it));
+    assert_none_is_blamed(&Vec::from_iter(crate::support::sample(4, presets)), 0.0025);
+}
+
+fn assert_none_is_blamed(locks: &[&str], effort: f64) {
     let output =
         TempProject::new().run(&format!("verify {} --effort {effort} --format json", locks.join(" ")));
     assert_eq!(answers(&output).len(), locks.len(), "{}", output.stderr);

@@ -40,7 +40,7 @@ fn features(settings: &Settings) -> Features {
     Features {
         tokens: settings.fencing,
         deadline: settings.expiry && settings.deadline,
-        extend: true,
+        extend: settings.expiry,
         service_level,
         status: true,
         reentrant: settings.reentrant,

@@ -276,11 +276,8 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
     }
 
     async fn extend(&self, proof: &RedisProof<E>) -> Extended {
-        if !self.settings.expiry {
-            return Extended::Until(None);
-        }
-        if self.settings.has(RedisDefect::WallClockExpiry) {
-            return Extended::Unreachable; // That recipe has no extension.
+        if !self.settings.expiry || self.settings.has(RedisDefect::WallClockExpiry) {
+            return Extended::Unreachable; // The key has no expiry to extend.
         }
         self.extend_lease(&proof.held).await
     }
