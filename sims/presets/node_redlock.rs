@@ -58,6 +58,8 @@ pub(super) const PRESET: Preset = Preset {
          not one of 560 ms",
         "an extension writes the key again (`SET`); the model only changes its expiry",
         "on several servers, the library retries a release or a call of `extend` that failed on a majority",
+        "all attempts of an acquire write one value. Version 5 releases only after the last. Version 4 releases after \
+         each, on the same connection; a release that arrives after a reconnect could delete a later attempt's key",
         "locking several resources at once",
     ],
 };

@@ -16,8 +16,9 @@ pub(super) const PRESET: Preset = Preset {
     options: options! {
         /// length of the lease
         "WithExpiry" = Span::from_secs(8), TIME => "ttl = WithExpiry";
-        /// number of attempts of `Lock`
-        "WithTries" = 32, number(1, 1_000_000) => "nothing: the scenario says how long clients wait";
+        /// number of attempts of `Lock`; 1 if you call it in a loop of your own
+        "WithTries" = 32, number(1, 1_000_000)
+            => "above 1: reuse-value = true; the scenario says how long clients go on trying";
         /// pause between two attempts; `0s` for the default: random, 50 ms to 250 ms
         "WithRetryDelay" = Span::ZERO, TIME
             => "retry-min = retry-max = WithRetryDelay; 0s: retry-min = 50ms, retry-max = 250ms";
@@ -87,7 +88,21 @@ fn warnings(options: &Settings) -> Vec<String> {
         "go-redis ignores redsync's time-out of {meant}, so a silent server delays `Lock` by up to {waits} while the \
          lease of {lease} is already running: set `ContextTimeoutEnabled: true` in `redis.Options`"
     );
-    if waits > meant { vec![ignored] } else { Vec::new() }
+    let late_release = format!(
+        "all attempts of one `Lock` write the same value, and each failed one is released. A release that takes over \
+         {waits} can delete the key of a later attempt, so two clients hold the lock: pass `redsync.WithTries(1)`, \
+         and retry in a loop of your own"
+    );
+    (waits > meant)
+        .then_some(ignored)
+        .into_iter()
+        .chain(reuses_value(options).then_some(late_release))
+        .collect()
+}
+
+/// `lockContext` draws its value before the first attempt.
+fn reuses_value(options: &Settings) -> bool {
+    options.number("WithTries") > 1
 }
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
@@ -106,6 +121,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("drift-allowance", options.number("WithDriftFactor").into()),
         ("retry-min", as_timeout(least)),
         ("retry-max", as_timeout(most)),
+        ("reuse-value", reuses_value(options).into()),
     ];
     let timeout = as_timeout(silent_for(options));
     if options.number("servers") == 1 {

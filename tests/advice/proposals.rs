@@ -148,6 +148,15 @@ fn an_idle_connection_is_kept_alive() {
     assert!(warns(&of(pg, "70m")) && !warns(&of(pg, "1s")) && !warns(&kept));
 }
 
+#[test]
+fn redsync_gets_a_warning_unless_it_tries_only_once() {
+    for (tries, warns) in [(32, true), (1, false)] {
+        let file =
+            format!("lock = {{ preset = 'redsync', WithTries = {tries} }}\nenvironment.holds.max = '1s'");
+        assert_eq!(Advised::of(&file).text.contains("redsync.WithTries(1)"), warns);
+    }
+}
+
 /// go-redis waits for a silent server as long as its own time-out says, unless it is told to obey redsync's.
 #[test]
 fn a_silent_server_uses_up_the_lease_of_redsync() {

@@ -74,7 +74,10 @@ fn a_value_that_is_not_used_as_given_is_no_yes_and_fails_the_gate() {
 fn an_option_without_an_effect_is_named_with_the_reason() {
     for (lock, sentence) in [
         ("{ preset = 'curator-mutex', sessionTimeoutMs = '60s' }", "limit it, so `ttl` is 40s"),
-        ("{ preset = 'redsync', WithTries = 3 }", "`WithTries` has no effect: the scenario says how long"),
+        (
+            "{ preset = 'redisson-rlock', waitTime = '3s' }",
+            "`waitTime` has no effect: the scenario says how long",
+        ),
         ("{ preset = 'redsync', WithExpiry = '9s' }\nsettings.ttl = '5s'", "the setting `ttl` overrides it"),
         ("{ preset = 'redis-py', base = 1 }", "`base` has no effect: no command is retried"),
     ] {

@@ -7,10 +7,13 @@ use fencepost_catalogue::redis_failover::{FailoverSettings, ReplicaSettings};
 use fencepost_catalogue::redlock::{RedlockDefect, RedlockSettings};
 use fencepost_model::{DefectSpec, SettingSpec, SettingValue, Span};
 
+const REUSE_VALUE: &str = "`reuse_value` is available only in the simulator, because it can give two holders";
+
 pub(crate) fn check_redis(settings: &RedisSettings) -> Result<(), SetupError> {
     check_defects(RedisDefect::SPECS, settings.defects)?;
     check_ranges(RedisSettings::SPECS, settings.values())?;
     check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
+    refuse_if(settings.reuse_value, REUSE_VALUE)?;
     refuse_if(settings.max_hold == Some(Span::ZERO), "`max_hold` is zero; for no limit, write `None`")?;
     refuse_if(settings.reentrant, "`reentrant` is available only in the simulator; share the guard instead")
 }
@@ -25,6 +28,7 @@ pub(crate) fn check_redlock(settings: &RedlockSettings) -> Result<(), SetupError
     check_defects(RedlockDefect::SPECS, settings.defects)?;
     check_ranges(RedlockSettings::SPECS, settings.values())?;
     check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
+    refuse_if(settings.reuse_value, REUSE_VALUE)?;
     refuse_if(settings.replicas > 0, "`replicas` of Redlock's nodes are available only in the simulator")
 }
 

@@ -38,13 +38,11 @@ impl StoreAssumptions {
         let mut claims = vec![claim(EXCLUSIVE_GRANT, self.grant_assumptions())];
         claims.extend(owner_claims_with(tokens, &ways, context));
         // The first copy of a repeated acquire may come late, and bring back a key that the holder has lost.
-        let no_late_copy = (self.settings.command_retries > 0)
+        let no_late_copy = (self.settings.command_retries > 0 || self.settings.reuse_value)
             .then(|| at_most(Assumption::BoundedDelay, self.settings.command_timeout));
-        // Without an expiry, an extension succeeds without asking the store.
-        let truthful = self.forgets_nothing.iter().filter(|_| !self.settings.expiry);
         claims.extend([
             always(OWNERSHIP),
-            claim(TRUTHFUL, truthful.copied().chain(no_late_copy).collect()),
+            claim(TRUTHFUL, Vec::from_iter(no_late_copy)),
             always(WELL_BEHAVED),
         ]);
         if self.settings.reentrant {

@@ -93,6 +93,34 @@ struct Unsettled<'a, E: Env, P: KeyValue> {
     sent_at: Mono,
     /// The port's count of commands before the acquire; `None` if the key is known to be set.
     sent_before: Option<u64>,
+    /// Takes over the clean-up, if further attempts will write the same value.
+    reused: Option<&'a ReusedValue<'a, E, P>>,
+}
+
+/// The value that all attempts of an acquire share with `reuse-value`. Their background clean-up waits until this
+/// is dropped.
+pub(super) struct ReusedValue<'a, E: Env, P: KeyValue> {
+    lock: &'a RedisLock<E, P>,
+    entry: Entry,
+    /// When the last failed attempt that may have set the key was sent.
+    unsettled: Cell<Option<Mono>>,
+}
+
+impl<E: Env, P: KeyValue> ReusedValue<'_, E, P> {
+    /// Releases a failed attempt once, unless the caller's time is up. After a time-out, the release may still arrive.
+    pub async fn release(&self, ask: &AcquireRequest) {
+        if self.lock.env.mono() < ask.wait_until {
+            self.lock.send(Purpose::Release, self.entry.release(&self.lock.settings)).await;
+        }
+    }
+}
+
+impl<E: Env, P: KeyValue> Drop for ReusedValue<'_, E, P> {
+    fn drop(&mut self) {
+        if let Some(sent_at) = self.unsettled.get() {
+            drop(Unsettled { lock: self.lock, entry: &self.entry, sent_at, sent_before: None, reused: None });
+        }
+    }
 }
 
 impl<E: Env, P: KeyValue> Unsettled<'_, E, P> {
@@ -104,6 +132,9 @@ impl<E: Env, P: KeyValue> Unsettled<'_, E, P> {
 impl<E: Env, P: KeyValue> Drop for Unsettled<'_, E, P> {
     #[cold]
     fn drop(&mut self) {
+        if let Some(reused) = self.reused {
+            return reused.unsettled.set(Some(self.sent_at));
+        }
         let RedisLock { env, store, settings, .. } = self.lock;
         let timeout = settings.command_timeout;
         // Scale the retry interval with the lease, so that a day-long lease is not retried twice a second.
@@ -157,23 +188,36 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         StoreValue::Opaque(self.env.random())
     }
 
+    /// Draws the value for all attempts of an acquire; `None` if each has its own.
+    pub(super) fn reused_value(&self, key: &Arc<str>) -> Option<Box<ReusedValue<'_, E, P>>> {
+        self.settings.reuse_value.then(|| {
+            let entry = Entry { key: key.clone(), value: self.fresh_value() };
+            Box::new(ReusedValue { lock: self, entry, unsettled: Cell::new(None) })
+        })
+    }
+
     fn deadline(&self, until: Mono) -> Option<Mono> {
         (self.settings.expiry && self.settings.deadline).then_some(until)
     }
 
     /// Makes one attempt, with a fresh random value: the clean-up of a failed attempt must not delete the key
     /// that the next one sets. Returns an error if somebody else has the lock, the store cannot be reached,
-    /// or the answer came too late or not at all.
-    pub(super) async fn try_acquire(&self, key: &Arc<str>) -> Result<Grant<RedisProof<E>>, Denied> {
+    /// or the answer came too late or not at all. `reused` replaces the fresh value.
+    pub(super) async fn try_acquire(
+        &self,
+        key: &Arc<str>,
+        reused: Option<&ReusedValue<'_, E, P>>,
+    ) -> Result<Grant<RedisProof<E>>, Denied> {
         if self.silence.is_long(self.settings.ttl)
             && Silence::goes_on(&self.store, key, self.env.mono() + self.settings.command_timeout).await
         {
             return Err(Refusal::Unreachable.into());
         }
-        let entry = Entry { key: key.clone(), value: self.fresh_value() };
+        let value = reused.map_or_else(|| self.fresh_value(), |reused| reused.entry.value);
+        let entry = Entry { key: key.clone(), value };
         let sent_at = self.env.mono();
         let mut clean_up =
-            Unsettled { lock: self, entry: &entry, sent_at, sent_before: self.store.commands_sent() };
+            Unsettled { lock: self, entry: &entry, sent_at, sent_before: self.store.commands_sent(), reused };
         let (reply, last_unanswered) = 'sent: {
             #[cfg(feature = "simulator")]
             if self.settings.has(RedisDefect::SetnxThenExpire) {
@@ -215,7 +259,8 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                     return Err(Refusal::TimedOut.into());
                 }
                 clean_up.settled();
-                Ok(self.grant(entry, &answer, until, last_unanswered))
+                let earlier = reused.and_then(|reused| reused.unsettled.take());
+                Ok(self.grant(entry, &answer, until, last_unanswered.or(earlier)))
             }
             Reply::Refused => {
                 clean_up.settled();
@@ -294,7 +339,7 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
         proof.watchdog.iter().for_each(Watchdog::stop);
         let entry = &proof.held.entry;
         let sent_at = proof.last_unanswered.unwrap_or(self.env.mono());
-        let clean_up = Unsettled { lock: self, entry, sent_at, sent_before: None };
+        let clean_up = Unsettled { lock: self, entry, sent_at, sent_before: None, reused: None };
         let (reply, last_unanswered) = 'sent: {
             #[cfg(feature = "simulator")]
             if self.settings.has(RedisDefect::GetThenDelRelease) {

@@ -70,6 +70,9 @@ settings! {
         retry_min: Span = Span::from_millis(20), TIMEOUT;
         /// longest pause between two attempts to get the lock
         retry_max: Span = Span::from_millis(60), TIMEOUT;
+        /// whether all attempts of an acquire write one value, and each failed one is released, as in redsync;
+        /// unsafe, because a late release deletes the key of a later attempt
+        reuse_value: bool = false;
     }
     adjust RedisSettings::with_ordered_pauses
 }

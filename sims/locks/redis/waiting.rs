@@ -37,11 +37,15 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
             return Box::pin(self.await_notices(&ask)).await;
         }
         let mut refusal = Some(Refusal::Held);
+        let reused = self.reused_value(&ask.name);
         loop {
-            refusal = match self.try_acquire(&ask.name).await {
+            refusal = match self.try_acquire(&ask.name, reused.as_deref()).await {
                 Ok(grant) => return Acquired::Granted(grant),
                 Err(denied) => denied.after(refusal),
             };
+            if let Some(reused) = &reused {
+                Box::pin(reused.release(&ask)).await;
+            }
             if self.env.mono() >= ask.wait_until {
                 return refusal.map_or(Acquired::Unknown, Acquired::Refused);
             }
@@ -58,12 +62,16 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
         let connection = self.store.subscription_connection();
         let mut message: Option<NextMessage> = None;
         let mut refusal = Some(Refusal::Held);
+        let reused = self.reused_value(&ask.name);
         loop {
-            let denied = match self.try_acquire(&ask.name).await {
+            let denied = match self.try_acquire(&ask.name, reused.as_deref()).await {
                 Ok(grant) => return Acquired::Granted(grant),
                 Err(denied) => denied,
             };
             refusal = denied.after(refusal);
+            if let Some(reused) = &reused {
+                reused.release(ask).await;
+            }
             if self.env.mono() >= ask.wait_until {
                 return refusal.map_or(Acquired::Unknown, Acquired::Refused);
             }

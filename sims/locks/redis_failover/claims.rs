@@ -20,7 +20,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         // Replies are truthful only if a failover loses nothing, because a deposed primary may still answer
         // from stale data.
         for own in &mut claim.alternatives {
-            own.retain(|bound| !store.forgets_nothing.contains(bound));
             own.splice(..0, store.forgets_nothing.clone());
         }
     }

@@ -8,6 +8,7 @@ use crate::stores::kv::{CleanUp, Command, Entry, KeyValue, Silence};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Notify, Released};
 use fencepost_model::{Mono, Refusal, StoreValue};
 use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -100,11 +101,13 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
     /// keys that the next one sets. An error means that the attempt won no majority or took too long. Its
     /// keys are then deleted on all nodes that were asked, including those that refused or did not answer.
     ///
-    /// `reused` replaces the fresh value, for the defect `retry-reuses-value`.
+    /// `reused` replaces the fresh value, for `reuse-value` and the defect `retry-reuses-value`. With that setting,
+    /// the clean-ups wait in `unsettled`, by node, until the acquire is over.
     async fn try_acquire(
         &self,
         key: &Arc<str>,
         reused: Option<u64>,
+        unsettled: &mut BTreeMap<usize, NodeOutcome<E, P>>,
     ) -> Result<Grant<RedlockProof>, VoteCount> {
         let entry = Entry {
             key: key.clone(),
@@ -121,12 +124,27 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         if count.wins(&self.settings)
             && let Some(until) = self.valid_until(began)
         {
-            return Ok(grant(entry, outcomes, until));
+            return Ok(grant(entry, outcomes, std::mem::take(unsettled), until));
         }
         if self.settings.has(RedlockDefect::AcquireNoRollback) {
             outcomes.into_iter().for_each(|outcome| outcome.clean_up.settled());
+        } else if self.settings.reuse_value {
+            for (node, outcome) in outcomes.into_iter().enumerate() {
+                // One clean-up for each node is enough. That of an unanswered request lasts longest.
+                let is_needed = outcome.vote == Vote::Silent
+                    || outcome.vote == Vote::Yes && !unsettled.contains_key(&node);
+                let spare = if is_needed { unsettled.insert(node, outcome) } else { Some(outcome) };
+                spare.into_iter().for_each(|outcome| outcome.clean_up.settled());
+            }
         }
         Err(count)
+    }
+
+    /// Releases a failed attempt once on each node. After a time-out, the release may still arrive.
+    async fn release_attempt(&self, key: &Arc<str>, value: u64) {
+        let entry = Entry { key: key.clone(), value: StoreValue::Opaque(value) };
+        let requests = self.nodes.iter().map(|node| self.vote(node, Purpose::Release, entry.remove()));
+        ask_all(self.settings.asks, requests).await;
     }
 
     /// Returns the deadline of a request that began at `began`, or `None` if it has passed. The
@@ -205,6 +223,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
 fn grant<E: Env, P: KeyValue>(
     entry: Entry,
     outcomes: Vec<NodeOutcome<E, P>>,
+    earlier: BTreeMap<usize, NodeOutcome<E, P>>,
     until: Mono,
 ) -> Grant<RedlockProof> {
     let settle = |outcome: NodeOutcome<E, P>| {
@@ -215,7 +234,14 @@ fn grant<E: Env, P: KeyValue>(
             Vote::Silent => NodeState::Unanswered(outcome.sent_at),
         }
     };
-    let states = outcomes.into_iter().map(settle).collect();
+    let mut states: Vec<_> = outcomes.into_iter().map(settle).collect();
+    // The release also has to remove what earlier attempts with this value have left.
+    for (node, outcome) in earlier {
+        states[node] = match (settle(outcome), states[node]) {
+            (_, latest @ NodeState::Unanswered(_)) => latest,
+            (left, _) => left,
+        };
+    }
     let proof = RedlockProof {
         entry,
         states,
@@ -232,13 +258,20 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
     type Proof = RedlockProof;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<RedlockProof> {
-        let reused = self.settings.has(RedlockDefect::RetryReusesValue).then(|| self.env.random());
+        let reuses = self.settings.reuse_value || self.settings.has(RedlockDefect::RetryReusesValue);
+        let (reused, mut unsettled) = (reuses.then(|| self.env.random()), BTreeMap::new());
         loop {
             let began = self.env.mono();
-            let count = match self.try_acquire(&ask.name, reused).await {
+            let count = match self.try_acquire(&ask.name, reused, &mut unsettled).await {
                 Ok(grant) => return Acquired::Granted(grant),
                 Err(count) => count,
             };
+            if let Some(value) = reused
+                && self.settings.reuse_value
+                && self.env.mono() < ask.wait_until
+            {
+                Box::pin(self.release_attempt(&ask.name, value)).await;
+            }
             if self.env.mono() >= ask.wait_until {
                 return match count {
                     count if count.is_unreachable(&self.settings) => Acquired::Refused(Refusal::Unreachable),

@@ -68,6 +68,9 @@ settings! {
         /// longest pause between two attempts; it must be much longer than an attempt, or clients keep
         /// colliding
         retry_max: Span = Span::from_millis(120), TIMEOUT;
+        /// whether all attempts of an acquire write one value, and each failed one is released, as in redsync;
+        /// unsafe, because a late release deletes the key of a later attempt
+        reuse_value: bool = false;
     }
     adjust RedlockSettings::with_ordered_pauses
 }

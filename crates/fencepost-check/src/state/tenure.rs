@@ -112,6 +112,12 @@ impl Tenure {
         self.mode != other.mode && life(self) == life(other)
     }
 
+    /// Whether a promise ended before the owner learned of it. If a later try stores the same entry, the
+    /// tenure begins afresh. One with a token keeps its place in the order.
+    pub(crate) fn is_failed_try(&self) -> bool {
+        self.belief.since.is_none() && self.token.is_none() && self.lapsed.is_some()
+    }
+
     pub(crate) fn note_early_drop(&mut self, reason: EndReason) {
         self.dropped_early |= 1 << reason as u32;
     }

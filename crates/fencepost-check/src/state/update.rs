@@ -136,6 +136,9 @@ impl LockState {
             TenureEvent::Granted { tenure, node, tag, lock, slot, mode, token, promised } => {
                 let delay = self.process(node).map(|it| (it.last_delay, node));
                 let known = self.known(tenure, tag, lock, slot, mode, token);
+                if known.is_failed_try() && known.promises.nodes_promising() == 0 && !known.has_run_out {
+                    (known.rank, known.promised, known.lapsed, known.was_granted) = (None, None, None, false);
+                }
                 known.slowest_vote = known.slowest_vote.max(delay);
                 known.promises.granted(node).promised_until = promised.map(|lease| at + lease);
                 known.promises.note_change(node, roles);
@@ -313,6 +316,7 @@ impl LockState {
         let (lock, has_grant) = (tenure.lock, tenure.promises.votes(roles, |it| it.is_valid) >= quorum);
         let had_grant = std::mem::replace(&mut tenure.granted, has_grant);
         if has_grant && !had_grant {
+            tenure.rank = tenure.rank.filter(|_| !tenure.is_failed_try());
             tenure.was_revived |=
                 tenure.was_granted || tenure.belief.since.is_some() && tenure.lapsed.is_some();
             (tenure.was_granted, tenure.lapsed) = (true, None);

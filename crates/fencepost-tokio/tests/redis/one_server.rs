@@ -285,6 +285,9 @@ fn unusable_addresses_and_settings_are_refused() {
     let error = |url: &str, settings| LockSetup::redis(url, settings).unwrap_err().to_string();
     assert!(error("localhost", patient()).contains("bad server address"));
     assert!(error("redis://unused", RedisSettings { reentrant: true, ..patient() }).contains("`reentrant`"));
+    assert!(
+        error("redis://unused", RedisSettings { reuse_value: true, ..patient() }).contains("two holders")
+    );
     for (settings, expected) in [
         (RedisSettings { ttl: Span::ZERO, ..patient() }, "`ttl`: "),
         (RedisSettings { command_retries: 101, ..patient() }, "`command_retries`: "),

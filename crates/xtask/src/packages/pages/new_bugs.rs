@@ -71,6 +71,7 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
                 } } }
             }
         }
+        (found_by_verify())
         section {
             h2 { "All releases that were tried" }
             table.stack {
@@ -80,6 +81,35 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
         }
     };
     ("What fencepost finds in current releases", body)
+}
+
+/// The bugs in lock libraries. They count in none of the figures about `try`.
+fn found_by_verify() -> Markup {
+    let redsync = [
+        (
+            "Bug",
+            "One late message gives two holders, on one healthy Redis. All attempts of one `Lock` write the same \
+                 value, and each failed one is released. A release that has timed out can still arrive, and delete \
+                 the key of the attempt that won. The README does not mention this.",
+        ),
+        ("Way round", "Pass `WithTries(1)`, and retry in a loop of your own. Each call draws a new value."),
+        (
+            "Without fencepost",
+            "`go -C systems/go run ./bugs/redsync` shows the bug and the way round. It needs `redis-server`.",
+        ),
+    ];
+    html! {
+        section {
+            h2 { "Confirmed bugs that " code { "verify" } " found" }
+            table.stack {
+                (columns(&["Package", "Bug", "Way round", "Without fencepost"]))
+                tbody { tr {
+                    th scope="row" { "redsync 4.18.1" small { "Go, lock library" } }
+                    @for (label, text) in redsync { td data-label=(label) { (prose(text)) } }
+                } }
+            }
+        }
+    }
 }
 
 fn is_found(row: &Row, bug: &NewBug) -> bool {
