@@ -6,7 +6,7 @@ use fencepost_model::{Standing, property_name};
 use fencepost_scenario::Scenario;
 
 /// The standings of a variant's violations in one run, each with its property.
-fn standings(scenario: &Scenario, variant: &str, seed: u64) -> Vec<(&'static str, Standing)> {
+pub(super) fn standings(scenario: &Scenario, variant: &str, seed: u64) -> Vec<(&'static str, Standing)> {
     let reports = run_plan(&scenario.plan(variant, seed)).judgement.properties;
     let of = |report: &fencepost_model::PropertyReport| {
         report

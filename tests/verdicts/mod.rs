@@ -3,6 +3,8 @@
 mod blame;
 mod detection;
 mod every_key;
+mod excuses;
+mod like_libraries;
 mod outages;
 mod unused_values;
 mod wrong_answers;
