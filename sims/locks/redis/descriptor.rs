@@ -40,7 +40,7 @@ fn features(settings: &Settings) -> Features {
     Features {
         tokens: settings.fencing,
         deadline: settings.expiry && settings.deadline,
-        extend: true,
+        extend: settings.expiry,
         service_level,
         status: true,
         reentrant: settings.reentrant,
@@ -83,5 +83,6 @@ fn service_level(settings: &Settings) -> Option<ServiceLevel> {
         },
         cleans_up: settings.clean_up,
         bounds_before_failover: Some(bounds),
+        hand_over_during_faults: None,
     })
 }
