@@ -141,6 +141,7 @@ pub(crate) fn judgement() -> Judgement {
     };
     let report = |property, verdict| PropertyReport { property, verdict };
     Judgement {
+        reported: Default::default(),
         longest_outage: Default::default(),
         properties: vec![
             report(property_name::EXCLUSIVE_GRANT, Verdict::Holds),
