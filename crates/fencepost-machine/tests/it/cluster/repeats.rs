@@ -107,7 +107,10 @@ fn etcd_repeats_its_elections() {
     }
     let printed = repeated(1, &["m1", "m2", "m3"], |world| {
         (0..3).for_each(|member| world.start(member, &world::etcd(member)));
-        world.run_for(3 * SECOND);
+        world.run_for(SECOND);
+        // As after the warm-up of a system. Otherwise the cut undoes the creation of etcd's folder.
+        (0..3).for_each(|member| world.cluster.write_back(world.machines[member]));
+        world.run_for(2 * SECOND);
         let leader = (0..3).find(|it| world.printed(*it).contains("became leader")).unwrap();
         world.kill(leader);
         world
