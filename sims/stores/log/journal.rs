@@ -82,6 +82,15 @@ mod tests {
         assert_eq!(storage.stored_snapshot(), &StoredSnapshot { index: 4, term: 2, data: vec![9] });
     }
 
+    /// With entries but no term, the `raft` crate panics when it refuses a pre-vote.
+    #[test]
+    fn an_entry_that_outlives_its_term_brings_the_term_back() {
+        let mut storage = voted();
+        storage.append(&[Entry { index: 6, term: 8, ..Entry::default() }]);
+        let storage = restarted(&storage);
+        assert_eq!((storage.state().term, storage.state().vote), (8, 0));
+    }
+
     #[test]
     fn an_installed_snapshot_is_all_that_a_restart_finds() {
         let mut storage = voted();

@@ -21,8 +21,10 @@ impl LogStorage {
         // The commit index on disk may be out of date. Raise it to at least the snapshot's index, because a
         // snapshot contains only committed entries.
         let commit = found.state.commit.min(found.last()).max(found.snapshot.index);
-        let state =
-            HardState { term: found.state.term, vote: found.state.vote, commit, ..HardState::default() };
+        // A torn write can keep an entry and lose its term. The member has sent nothing in that term.
+        let term = found.entries.last().map_or(0, |entry| entry.term).max(found.state.term);
+        let vote = if term == found.state.term { found.state.vote } else { 0 };
+        let state = HardState { term, vote, commit, ..HardState::default() };
         let entries = found.entries.into_iter().map(entry_of).collect();
         LogStorage { voters, state, start: found.start, entries, snapshot: found.snapshot }
     }
