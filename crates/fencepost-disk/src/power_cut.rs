@@ -5,9 +5,9 @@
 pub(crate) enum Survivors {
     None,
     All,
-    /// Those up to some point.
+    /// The oldest changes, up to a random point.
     Oldest,
-    /// Any, because the kernel and the disk may write in any order.
+    /// A random subset, because the kernel and the disk may write in any order.
     Scattered,
 }
 

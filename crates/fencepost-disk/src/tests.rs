@@ -34,7 +34,7 @@ impl File {
         self
     }
 
-    /// How often each content is left. Checks that the story mentions every difference.
+    /// Counts the power cuts that leave each content. Checks that the story mentions every difference.
     fn counts(&self) -> BTreeMap<String, u64> {
         let mut counts = BTreeMap::new();
         for seed in 0..CUTS {

@@ -38,7 +38,7 @@ impl FaultFamily {
 /// All that tells two findings about one property apart.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct FindingCause {
-    /// What was seen, such as `dead-holder` or the place of a panic.
+    /// The observed failure, such as `dead-holder` or the place of a panic.
     pub symptom: String,
     /// The faults that struck before it.
     pub faults: BTreeSet<FaultFamily>,

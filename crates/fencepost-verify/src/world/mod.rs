@@ -123,7 +123,8 @@ impl World {
     }
 }
 
-/// Whole batches aim at the protocol, so that their share of the steps does not depend on the lease.
+/// Decides whether a world's faults aim at the protocol. The choice is made per batch, so that these worlds
+/// get the same share of the steps with any lease.
 fn aims_at_protocol(subject: &Subject, rehearsal: &Rehearsal, world: u64) -> bool {
     let one_in = match (subject.is_service(), rehearsal.election.is_some()) {
         (true, true) => 2,

@@ -5,7 +5,8 @@
 //! earlier one. So every leader of a later term must have had the entry at its election, whether it
 //! was elected before or after this became known. Entries that a snapshot covers count as present.
 //!
-//! Such an election takes luck, so the states that allow one are violations too.
+//! The checker also reports states in which a member without the entry could win, because runs rarely reach
+//! that election.
 
 use super::LEADER_COMPLETENESS;
 use super::acknowledgements::Acknowledgements;
