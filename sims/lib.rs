@@ -87,8 +87,10 @@ pub fn catalogue() -> Catalogue {
         }
     }
     let use_cases = fencepost_model::UseCase::ALL.iter().map(|(it, ..)| workloads::UseCaseWorkload(*it));
-    let catalogue =
-        workloads::BASIC.into_iter().chain([workloads::IN_STEP]).fold(catalogue, Catalogue::with_workload);
+    let catalogue = workloads::BASIC
+        .into_iter()
+        .chain([workloads::IN_STEP, workloads::STATUS_CALLS])
+        .fold(catalogue, Catalogue::with_workload);
     let catalogue = use_cases.fold(catalogue, Catalogue::with_workload);
     presets::ALL.iter().copied().fold(catalogue, Catalogue::with_preset).mark_as_shipped()
 }

@@ -4,8 +4,8 @@
 //! external provider, such as a payment service, owners call it before each write.
 
 use super::common::{run_owner, run_paced, update, wait_for_job, work};
-use fencepost_lock::{Guard, LocalBoxFuture, LockLost, Owner, Workload};
-use fencepost_model::{Span, WorkloadSpec};
+use fencepost_lock::{Env, Guard, LocalBoxFuture, LockLost, Owner, Workload};
+use fencepost_model::{LockId, Span, WorkloadSpec};
 use fencepost_sim::SimEnv;
 
 /// A workload in which owners run the same routine under each lock that they take.
@@ -41,6 +41,13 @@ pub(crate) const IN_STEP: BasicWorkload = BasicWorkload {
     owner: |owner| Box::pin(run_paced(owner, async |owner| _ = wait_for_job(owner, None).await, update_once)),
 };
 
+/// Owners that rely on status calls.
+pub(crate) const STATUS_CALLS: BasicWorkload = BasicWorkload {
+    name: "status-calls",
+    about: "owners write nothing, and ask whether they hold the lock before, during and after each turn",
+    owner: |owner| Box::pin(run_paced(owner, ask_and_think, ask_while_holding)),
+};
+
 impl Workload<SimEnv> for BasicWorkload {
     fn spec(&self) -> WorkloadSpec {
         WorkloadSpec { name: self.name, about: self.about }
@@ -60,6 +67,22 @@ async fn update_once(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Re
     let parent = guard.read().await?;
     work(owner, guard, owner.draw_hold()).await?;
     update(guard, parent).await
+}
+
+async fn ask_and_think(owner: &Owner<SimEnv>) {
+    owner.status(LockId(0)).await;
+    owner.think().await;
+}
+
+/// Lets the whole hold pass even after a loss, like work that cannot be interrupted.
+async fn ask_while_holding(owner: &Owner<SimEnv>, guard: &mut Guard<'_, SimEnv>) -> Result<(), LockLost> {
+    let hold = owner.draw_hold();
+    let end = owner.env().mono() + hold;
+    guard.status().await;
+    let result = guard.work(hold).await;
+    owner.env().sleep_until(end).await;
+    guard.status().await;
+    result
 }
 
 const INCREMENTS: u32 = 3;

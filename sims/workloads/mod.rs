@@ -4,6 +4,6 @@ mod basic;
 mod common;
 mod use_case;
 
-pub(crate) use basic::IN_STEP;
 pub use basic::{BASIC, BasicWorkload};
+pub(crate) use basic::{IN_STEP, STATUS_CALLS};
 pub use use_case::UseCaseWorkload;

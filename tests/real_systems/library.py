@@ -2,6 +2,7 @@
 
 import _thread
 import json
+import math
 import os
 import socket
 import sys
@@ -15,7 +16,7 @@ if bug == "extends-any":
     EXTEND = "return redis.call('PEXPIRE', KEYS[1], ARGV[2])"
 if bug == "adds-lease":
     EXTEND = IF_OWN % "'PEXPIRE', KEYS[1], ARGV[2] + redis.call('PTTL', KEYS[1])"
-pool, leaked, held, scripts = [], [], {}, {}
+pool, leaked, held, scripts, cancelled, released = [], [], {}, {}, set(), set()
 
 
 def say(**line):
@@ -43,6 +44,8 @@ def redis(*words):
 
 
 def try_once(key, value, ttl):
+    if bug == "leaves-in-two-steps" and redis("EXISTS", "leaving") == ":1":
+        return False
     if bug == "forgets-scripts":
         scripts[0] = scripts.get(0) or redis("SCRIPT", "LOAD", "return 1")
         redis("EVALSHA", scripts[0], 0)
@@ -62,10 +65,18 @@ def try_once(key, value, ttl):
     return bug == "shares-value" and redis("GET", key) == value
 
 
-def acquire(owner, key, ttl, wait):
+def acquire(id, owner, key, ttl, wait):
     value = socket.gethostname() if bug == "shares-value" else os.urandom(6).hex()
     until = time.monotonic() + wait / 1000 * {"gives-up": 0.3, "overstays": 2}.get(bug, 1)
+    if wait == 0 and bug == "blocks-at-zero":
+        until = math.inf
+    if wait == math.inf and bug == "blocks-briefly":
+        until = time.monotonic() + 3
     while not try_once(key, value, ttl):
+        if id in cancelled and bug != "ignores-cancel":
+            return {"ok": False}
+        if time.monotonic() >= until and bug == "leaves-in-two-steps" and redis("SETNX", "leaving", 1) == ":1":
+            redis("DEL", "leaving")
         if time.monotonic() >= until:
             return {"error": "timed out"} if bug == "fails-at-time-out" else {"ok": False}
         if bug == "fails-when-held":
@@ -75,27 +86,43 @@ def acquire(owner, key, ttl, wait):
     return {"ok": True, "leased": bug not in ("undoes-slow-grant", "no-deadline")}
 
 
-def answer_to(op, owner, key, ttl, wait):
+def is_held(owner, key):
+    if bug == "remembers-status":
+        return (owner, key) in held
+    if bug == "stays-held" and (owner, key) in released:
+        return True
+    return bug != "denies-status" and redis("GET", key) == held.get((owner, key))
+
+
+def answer_to(id, op, owner, key, ttl, wait):
     if op == "acquire":
-        return acquire(owner, key, ttl, wait)
+        return acquire(id, owner, key, ttl, wait)
+    if op == "status":
+        return {"ok": is_held(owner, key)}
     if op == "extend":
         return {"ok": redis("EVAL", EXTEND, 1, key, held[owner, key], ttl) == ":1", "leased": True}
     if op == "enter" and bug == "forgets-value":
         held[owner, key] = "another"
     if op == "release" or op == "leave" and bug == "does-not-count":
         time.sleep(3 if bug == "releases-slowly" else 0)
-        return {"ok": redis("EVAL", RELEASE, 1, key, held[owner, key]) == ":1"}
+        released.add((owner, key))
+        value = held.pop((owner, key)) if bug == "remembers-status" else held[owner, key]
+        return {"ok": redis("EVAL", RELEASE, 1, key, value) == ":1"}
     return {"ok": True}
 
 
-def serve(id, op, lock, owner=1, ttl_ms=0, wait_ms=0):
+def serve(id, op, lock=None, owner=1, ttl_ms=0, wait_ms=math.inf):
+    if op == "cancel":
+        return cancelled.add(id)
     key = f"<b>\x1b[31m{lock}"
     try:
-        say(id=id, **answer_to(op, owner, key, ttl_ms, wait_ms))
+        say(id=id, **answer_to(id, op, owner, key, ttl_ms, wait_ms))
         while bug == "babbles" and lock == "orders":
             say(renewed="nothing", valid_ms=1, owner=owner)
         if bug == "cries-wolf" and op == "acquire":
             time.sleep(2)
+            say(lost=lock, owner=owner)
+        if bug == "loses-at-release" and op == "release":
             say(lost=lock, owner=owner)
     except OSError as error:
         time.sleep(0.2)

@@ -37,7 +37,7 @@ fn each_is_found(offers: &str, cases: &[(&str, &str)]) {
 #[test]
 #[ignore = "needs tracing, python3, redis-server"]
 fn a_sound_library_passes_with_all_that_it_offers() {
-    let output = library("none", "format = 3\noffers = ['owners', 'extend', 'reentry']").run(VERIFY);
+    let output = library("none", "format = 3\noffers = ['owners', 'extend', 'reentry', 'non-blocking', 'blocking', 'cancel', 'status']").run(VERIFY);
     assert!(!output.stdout.contains("Left out"), "{}", output.stdout);
     output.expect(0, &["HELD", "available", "lease-expires", "truthful", "keeps-renewing", "message"]);
 }
@@ -62,6 +62,7 @@ fn answers_have_to_be_right_without_a_fault() {
             ("fails-at-time-out", "error-in-acquire"),
             ("releases-slowly", "slow-call-in-release"),
             ("cries-wolf", "false-loss"),
+            ("loses-at-release", "client-invents-loss/no-fault"),
         ],
     );
 }
@@ -91,10 +92,32 @@ fn each_offer_is_used() {
 
 #[test]
 #[ignore = "needs tracing, python3, redis-server"]
+fn each_way_to_wait_is_used() {
+    each_is_found("'non-blocking'", &[("blocks-at-zero", "long-wait")]);
+    each_is_found("'blocking'", &[("blocks-briefly", "short-wait")]);
+    each_is_found("'cancel'", &[("ignores-cancel", "client-ignores-cancel/no-fault")]);
+}
+
+#[test]
+#[ignore = "needs tracing, python3, redis-server"]
+fn a_status_has_to_be_true() {
+    each_is_found(
+        "'status'",
+        &[
+            ("denies-status", "false-refusal-in-status"),
+            ("stays-held", "false-status"),
+            ("remembers-status", "stale-status"),
+        ],
+    );
+}
+
+#[test]
+#[ignore = "needs tracing, python3, redis-server"]
 fn a_fault_strikes_at_each_command_and_the_story_shows_it() {
     for (bug, words) in [
         ("reuses-value", ["two-holders/late-message", "EVAL (GET, DEL)", "LATE]"]),
         ("expires-later", ["stuck/after-fault", "SETNX", "nobody used"]),
+        ("leaves-in-two-steps", ["stuck/after-fault", "DEL leaving", "LOST"]),
     ] {
         let text = unwrapped(&library(bug, "").run(&format!("{VERIFY} --first")).stdout);
         assert!(words.iter().all(|word| text.contains(word)), "{text}");

@@ -30,6 +30,10 @@ named! {
         SlowCall = "slow-call",
         /// a holder loses its lock without a fault
         FalseLoss = "false-loss",
+        /// an owner is told that it holds a lock which it has released or never got
+        FalseStatus = "false-status",
+        /// an owner is told that it holds a lock which has gone to another owner
+        StaleStatus = "stale-status",
     }
 }
 
@@ -46,8 +50,48 @@ named! {
         Reentry = "reentry",
         /// a second acquire by the holder
         SecondAcquire = "second-acquire",
+        /// acquires that do not wait
+        NonBlocking = "non-blocking",
+        /// acquires without a time-out
+        Blocking = "blocking",
+        /// cancelled acquires
+        Cancel = "cancel",
+        /// status calls
+        Status = "status",
     }
 }
+
+named! {
+    /// A kind of [`ProgramFailure`](crate::ProgramFailure). Its word follows `client-` or `server-` in the name.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum ProgramFlaw {
+        /// exits or crashes
+        Ends = "ends",
+        /// runs without letting time pass
+        Spins = "spins",
+        /// gives no answer
+        Hangs = "hangs",
+        /// answers only with errors
+        KeepsFailing = "keeps-failing",
+        /// prints a line that breaks the protocol
+        AnswersNonsense = "answers-nonsense",
+        /// sends too many messages
+        Floods = "floods",
+        /// prints too many lines
+        FloodsOutput = "floods-output",
+        /// has too many open connections
+        LeaksConnections = "leaks-connections",
+        /// sends requests for a lock that it no longer uses
+        KeepsSending = "keeps-sending",
+        /// goes on with a cancelled acquire
+        IgnoresCancel = "ignores-cancel",
+        /// reports the loss of a lock that it has released, or one loss again and again
+        InventsLoss = "invents-loss",
+    }
+}
+
+/// The shortest wait for which a client that offers [`Offer::Blocking`] gets no time-out.
+const BLOCKING_LEASES: u64 = 10;
 
 /// A time that may grow with the lease.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -70,8 +114,8 @@ pub struct ClientProfile {
     pub poll: LeaseTime,
     /// The time for which an abandoned lock stays blocked after its lease.
     pub lock_delay: LeaseTime,
-    /// Whether an acquire has to wait as long as asked. Files before format 3 do not promise that.
-    pub keeps_waits: bool,
+    /// Whether waits and loss notices have to be exact. Files before format 3 do not promise that.
+    pub is_strict: bool,
 }
 
 impl ClientProfile {
@@ -81,6 +125,17 @@ impl ClientProfile {
 
     pub fn can_enter(&self) -> bool {
         self.offers(Offer::Reentry) || self.offers(Offer::SecondAcquire)
+    }
+
+    /// The time-out that the client gets for a wait; `None` if it has to block.
+    pub fn time_out(&self, wait: Span, lease: Span) -> Option<Span> {
+        let least = Span::from_millis(1);
+        match wait {
+            _ if self.offers(Offer::NonBlocking) && wait <= least => Some(Span::ZERO),
+            _ if self.offers(Offer::Blocking) && wait >= lease.saturating_mul(BLOCKING_LEASES) => None,
+            // Many libraries take 0 to mean "for ever".
+            _ => Some(wait.max(least)),
+        }
     }
 
     /// The longest wait for a free lock, without the time of the messages. Several servers can split their votes.

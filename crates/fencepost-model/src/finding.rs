@@ -52,6 +52,12 @@ impl ProgramFailure {
     pub fn new(what: String, last_lines: Vec<String>) -> Box<ProgramFailure> {
         Box::new(ProgramFailure { what, last_lines, name: String::new() })
     }
+
+    /// `None` if no program is to blame.
+    #[doc(hidden)]
+    pub fn flaw(&self) -> Option<crate::ProgramFlaw> {
+        crate::ProgramFlaw::of(self.name.split_once('-')?.1)
+    }
 }
 
 impl std::hash::Hash for ProgramFailure {

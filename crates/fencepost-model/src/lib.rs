@@ -66,7 +66,7 @@ mod workload_claims;
 pub use access::Access;
 pub use caller::CallerFlaw;
 #[doc(hidden)]
-pub use caller::{ClientProfile, LeaseTime, Offer};
+pub use caller::{ClientProfile, LeaseTime, Offer, ProgramFlaw};
 pub use claim::{Alternative, Assumption, Bound, Claim, Exceeded, Quantity, Standing};
 pub use commit::Commit;
 pub use descriptor::{

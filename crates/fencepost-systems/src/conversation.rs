@@ -1,9 +1,10 @@
 //! The requests to one client's program, which gets one at a time for each owner, and the locks that the owners hold.
 
 use crate::file::CheckedSystem;
-use crate::protocol::{self, Answer, Said};
+use crate::notices::LossNotices;
+use crate::protocol::{self, Answer, OwnerAndLock, Said};
 use fencepost_lock::{Receiver, Sender, channel};
-use fencepost_model::{Call, Mono, Offer, ProcessId, Span, Token};
+use fencepost_model::{Call, ClientProfile, Mono, Offer, ProcessId, Span, Token};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
@@ -28,22 +29,28 @@ pub(crate) enum Notice {
     Lost,
 }
 
-/// An owner's number within its client, and the name of a lock.
-pub(crate) type OwnerAndLock = (u32, Arc<str>);
-
 struct Request {
     of: OwnerAndLock,
     call: Call,
     wait_until: Mono,
     reply: Sender<Reply>,
+    is_cancelled: bool,
+}
+
+impl Request {
+    /// A release of a lock that its owner has abandoned.
+    fn clean_up(of: OwnerAndLock) -> Request {
+        Request { of, call: Call::Release, wait_until: Mono(0), reply: channel().0, is_cancelled: false }
+    }
 }
 
 /// The conversations with the clients that are running.
 pub(crate) type Conversations = BTreeMap<ProcessId, Conversation>;
 
 /// The terms that are the same for all clients of a run.
-#[derive(Clone, Copy)]
+#[derive(Clone)]
 pub(crate) struct Terms {
+    client: ClientProfile,
     ttl: Span,
     has_tokens: bool,
     has_owners: bool,
@@ -51,7 +58,12 @@ pub(crate) struct Terms {
 
 impl Terms {
     pub fn of(system: &CheckedSystem, ttl: Span) -> Terms {
-        Terms { ttl, has_tokens: system.file.tokens, has_owners: system.client.offers(Offer::Owners) }
+        Terms {
+            client: system.client.clone(),
+            ttl,
+            has_tokens: system.file.tokens,
+            has_owners: system.client.offers(Offer::Owners),
+        }
     }
 }
 
@@ -61,6 +73,9 @@ pub(crate) struct Conversation {
     /// The requests without an answer, by their ids.
     open: BTreeMap<u64, Request>,
     last_id: u64,
+    /// The ids of the acquires whose cancellation the client has yet to get.
+    pub cancels: VecDeque<u64>,
+    pub losses: LossNotices,
     /// Before its first answer, the client may still be starting.
     pub has_answered: bool,
     held: BTreeMap<OwnerAndLock, Sender<Notice>>,
@@ -78,6 +93,8 @@ impl Conversation {
             waiting,
             open,
             last_id: 0,
+            cancels: VecDeque::new(),
+            losses: LossNotices::default(),
             has_answered: false,
             held,
             last_error: None,
@@ -86,12 +103,35 @@ impl Conversation {
     }
 
     /// Queues a request. Only an acquire and an enter use `wait_until`.
-    pub fn ask(&mut self, (owner, lock): OwnerAndLock, call: Call, wait_until: Mono) -> Receiver<Reply> {
+    pub fn ask(&mut self, of: OwnerAndLock, call: Call, wait_until: Mono) -> Receiver<Reply> {
         let (reply, receiver) = channel();
-        // The probe has an owner for each lock, whatever its client offers.
-        let of = (if self.terms.has_owners { owner } else { 1 }, lock);
-        self.waiting.push_back(Request { of, call, wait_until, reply });
+        self.waiting.push_back(Request {
+            of: self.as_known(of),
+            call,
+            wait_until,
+            reply,
+            is_cancelled: false,
+        });
         receiver
+    }
+
+    /// The probe has an owner for each lock, whatever its client offers.
+    fn as_known(&self, (owner, lock): OwnerAndLock) -> OwnerAndLock {
+        (if self.terms.has_owners { owner } else { 1 }, lock)
+    }
+
+    /// Gives up an owner's acquire. A grant that crosses the cancellation is released.
+    pub fn cancel(&mut self, of: OwnerAndLock) {
+        let of = self.as_known(of);
+        let is_meant = |it: &Request| it.of == of && it.call == Call::Acquire;
+        if let Some(index) = self.waiting.iter().position(is_meant) {
+            self.waiting.remove(index);
+        } else if let Some((id, open)) = self.open.iter_mut().find(|(_, it)| is_meant(it)) {
+            open.is_cancelled = true;
+            self.cancels.push_back(*id);
+        } else if self.held.contains_key(&of) {
+            self.waiting.push_front(Request::clean_up(of));
+        }
     }
 
     pub fn is_open(&self, id: u64) -> bool {
@@ -128,15 +168,23 @@ impl Conversation {
         let next = &self.waiting[index];
         // An owner is never asked to acquire a lock that it holds, even if it has abandoned it.
         let request = match next.call == Call::Acquire && self.held.contains_key(&next.of) {
-            true => Request { of: next.of.clone(), call: Call::Release, wait_until: now, reply: channel().0 },
+            true => Request::clean_up(next.of.clone()),
             false => self.waiting.remove(index)?,
         };
         self.last_id += 1;
         if request.call == Call::Release {
             self.held.remove(&request.of);
         }
+        self.losses.note_request(&request.of, request.call, now);
         let (owner, wait) = (self.terms.has_owners.then_some(request.of.0), request.wait_until.since(now));
-        let line = protocol::request(self.last_id, owner, request.call, &request.of.1, self.terms.ttl, wait);
+        // A second acquire without a time-out could wait for its own holder.
+        let time_out = self
+            .terms
+            .client
+            .time_out(wait, self.terms.ttl)
+            .or((request.call == Call::Enter).then_some(wait));
+        let line =
+            protocol::request(self.last_id, owner, request.call, &request.of.1, self.terms.ttl, time_out);
         self.open.insert(self.last_id, request);
         Some((self.last_id, line, wait))
     }
@@ -153,8 +201,11 @@ impl Conversation {
             }
             Said::Notice { lock, owner, valid } => {
                 // A notice may cross the release.
-                let owner = owner.filter(|_| self.terms.has_owners).unwrap_or(1);
-                if let Some(holder) = self.held.get(&(owner, lock.into())) {
+                let of = self.as_known((owner.unwrap_or(1), lock.into()));
+                if valid.is_none() && self.terms.client.is_strict {
+                    self.losses.note_loss(&of);
+                }
+                if let Some(holder) = self.held.get(&of) {
                     holder.send(valid.map_or(Notice::Lost, |valid| Notice::Renewed(now + valid)));
                 }
                 Ok(())
@@ -181,6 +232,10 @@ impl Conversation {
             }
             Answer::Yes { token, valid, is_leased } => {
                 let (sender, notices) = channel();
+                if request.is_cancelled {
+                    self.waiting.push_front(Request::clean_up(request.of.clone()));
+                }
+                self.losses.note_grant(request.of.clone(), now, self.terms.ttl);
                 self.held.insert(request.of, sender);
                 Reply::Granted { token, until: until(valid, is_leased), notices }
             }

@@ -28,6 +28,7 @@ mod folders;
 mod install;
 mod lock;
 mod machine;
+mod notices;
 mod placeholders;
 mod prepare;
 mod programs;

@@ -1,13 +1,15 @@
 //! The lock that the workload uses. Its calls are requests to the client's program.
 
-use crate::conversation::{Notice, OwnerAndLock, Reply};
+use crate::conversation::{Notice, Reply};
+use crate::protocol::OwnerAndLock;
 use crate::run::SharedRun;
 use fencepost_lock::{
-    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Receiver, ReentryResult, Released,
+    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Receiver, ReentryResult, Released, Status,
 };
 use fencepost_model::{Call, Mode, Mono, Offer, Refusal, Span};
 use fencepost_sim::SimEnv;
 use std::cell::Cell;
+use std::sync::Arc;
 
 /// The wait after an acquire that failed at once. Without it, no time would pass between attempts.
 const PAUSE_AFTER_FAILURE: Span = Span::from_millis(10);
@@ -27,6 +29,21 @@ pub(crate) struct Held {
     of: OwnerAndLock,
     lease: Lease,
     holds: Cell<u32>,
+}
+
+/// Cancels an acquire whose future is dropped before the answer.
+struct CancelOnDrop<'a> {
+    lock: &'a ClientLock,
+    of: Option<OwnerAndLock>,
+}
+
+impl Drop for CancelOnDrop<'_> {
+    fn drop(&mut self) {
+        if let Some(of) = self.of.take() {
+            self.lock.run.borrow_mut().cancel(self.lock.env.process(), of);
+            self.lock.env.wake_program();
+        }
+    }
 }
 
 impl ClientLock {
@@ -80,7 +97,10 @@ impl Lock for ClientLock {
             self.run.borrow_mut().cannot_give("a workload with shared locks");
         }
         let (asked, of) = (self.env.mono(), (self.env.running_owner_number(), ask.name));
-        let failure = match self.ask(&of, Call::Acquire, ask.wait_until).await {
+        let mut pending = CancelOnDrop { lock: self, of: self.offers(Offer::Cancel).then(|| of.clone()) };
+        let reply = self.ask(&of, Call::Acquire, ask.wait_until).await;
+        pending.of = None;
+        let failure = match reply {
             // An owner that obeys its deadline never thinks that it holds a lock whose lease is already over.
             Reply::Granted { until: Some(until), .. } if self.obeys_deadline && until <= self.env.mono() => {
                 self.ask(&of, Call::Release, NO_WAIT).await;
@@ -127,6 +147,17 @@ impl Lock for ClientLock {
     async fn leave(&self, held: &Held) -> ReentryResult {
         held.holds.set(held.holds.get() - 1);
         self.count(held, Call::Leave, held.holds.get()).await
+    }
+
+    async fn status(&self, name: Arc<str>, _: Option<&Held>) -> Status {
+        if !self.offers(Offer::Status) {
+            return Status::Unknown;
+        }
+        match self.ask(&(self.env.running_owner_number(), name), Call::Status, NO_WAIT).await {
+            Reply::Done(_) => Status::Held { by_me: true },
+            Reply::No => Status::Held { by_me: false },
+            Reply::Granted { .. } | Reply::Error => Status::Unknown,
+        }
     }
 
     async fn release(&self, held: &Held) -> Released {

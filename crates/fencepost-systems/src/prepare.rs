@@ -7,7 +7,7 @@ use crate::descriptor::TTL;
 use crate::file::CheckedSystem;
 use crate::folders::{Folders, MAX_BYTES, pack};
 use crate::programs::{Programs, Purpose, Stop};
-use fencepost_model::{Plan, Roster, Span};
+use fencepost_model::{Plan, ProgramFlaw, Roster, Span};
 use fencepost_sim::{EPOCH, Interruption};
 use std::sync::{Mutex, PoisonError};
 
@@ -38,12 +38,20 @@ fn prepare(system: &CheckedSystem, plan: &Plan, roster: &Roster) -> Result<Folde
     let mut calm = Calm::new(&mut programs, &mut log, vec![EPOCH - LIMIT.0 as i64; roster.processes.len()]);
     servers.iter().try_for_each(|server| calm.start(*server))?;
     if !calm.run_for(LIMIT, |it| it.running.is_empty())? {
-        return Err(calm.programs.failed(calm.running[0], "hangs", &format!("did not end within {LIMIT}")));
+        return Err(calm.programs.failed(
+            calm.running[0],
+            ProgramFlaw::Hangs,
+            &format!("did not end within {LIMIT}"),
+        ));
     }
     let (mut folders, mut room) = (Folders::new(), MAX_BYTES);
     for server in servers {
         let archive = pack(&programs.real_folder(server), room).map_err(|error| {
-            programs.failed(server, "ends", &format!("left a folder that cannot be copied: {error}"))
+            programs.failed(
+                server,
+                ProgramFlaw::Ends,
+                &format!("left a folder that cannot be copied: {error}"),
+            )
         })?;
         room -= archive.len();
         folders.insert(server, archive.into());

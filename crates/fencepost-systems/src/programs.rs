@@ -12,8 +12,8 @@ use fencepost_machine::{
     ClockReading, Cluster, MachineId, MachineInput, MachineOutput, RoundTrips, StreamId,
 };
 use fencepost_model::{
-    Call, Cause, Digest, DrawPurpose, Mono, Origin, Plan, ProcessId, ProcessRole, ProgramFailure, Roster,
-    Span, UnclearReason,
+    Call, Cause, Digest, DrawPurpose, Mono, Origin, Plan, ProcessId, ProcessRole, ProgramFailure,
+    ProgramFlaw, Roster, Span, UnclearReason,
 };
 use fencepost_sim::Interruption;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -263,7 +263,7 @@ impl Programs {
         if steps.1 > STEPS_PER_SECOND {
             return Err(self.failed(
                 process,
-                "spins",
+                ProgramFlaw::Spins,
                 &format!("woke up more than {STEPS_PER_SECOND} times in a second"),
             ));
         }
@@ -364,18 +364,20 @@ impl Programs {
                     Output::DiskError(what)
                 }
                 MachineOutput::Ended(exit) if self.with_disk_error.contains(&process) => {
-                    Output::Ended(self.failed(process, "ends", &exit.to_string()))
+                    Output::Ended(self.failed(process, ProgramFlaw::Ends, &exit.to_string()))
                 }
                 MachineOutput::Ended(exit) => {
-                    Output::Stopped(self.failed(process, "ends", &exit.to_string()))
+                    Output::Stopped(self.failed(process, ProgramFlaw::Ends, &exit.to_string()))
                 }
-                MachineOutput::Busy => {
-                    Output::Stopped(self.failed(process, "spins", "kept running without ever waiting"))
-                }
+                MachineOutput::Busy => Output::Stopped(self.failed(
+                    process,
+                    ProgramFlaw::Spins,
+                    "kept running without ever waiting",
+                )),
                 MachineOutput::Uncontrolled(action @ UncontrolledAction::LostOutput)
                     if !self.all[&process].is_server =>
                 {
-                    Output::Stopped(self.failed(process, "floods-output", &uncontrolled(&action)))
+                    Output::Stopped(self.failed(process, ProgramFlaw::FloodsOutput, &uncontrolled(&action)))
                 }
                 MachineOutput::Uncontrolled(action) => {
                     Output::Stopped(Stop::Unobserved(self.failure(process, &uncontrolled(&action))))
@@ -424,14 +426,15 @@ impl Programs {
         Output::Printed { line, leads }
     }
 
-    /// A failure of one program. `verb` ends the name of the finding, and `what` follows the name of the program.
-    pub fn failed(&self, process: ProcessId, verb: &str, what: &str) -> Stop {
-        Stop::Failed(self.named_failure(process, verb, what))
+    /// A failure of one program. `what` follows the name of the program.
+    pub fn failed(&self, process: ProcessId, flaw: ProgramFlaw, what: &str) -> Stop {
+        Stop::Failed(self.named_failure(process, flaw, what))
     }
 
-    pub fn named_failure(&self, process: ProcessId, verb: &str, what: &str) -> Box<ProgramFailure> {
+    pub fn named_failure(&self, process: ProcessId, flaw: ProgramFlaw, what: &str) -> Box<ProgramFailure> {
         let mut failure = self.failure(process, what);
-        failure.name = format!("{}-{verb}", if self.all[&process].is_server { "server" } else { "client" });
+        failure.name =
+            format!("{}-{}", if self.all[&process].is_server { "server" } else { "client" }, flaw.word());
         failure
     }
 
@@ -439,7 +442,7 @@ impl Programs {
         let [line, why] = [line.trim(), why].map(|it| self.commands.hide_passwords(it));
         self.failed(
             client,
-            "answers-nonsense",
+            ProgramFlaw::AnswersNonsense,
             &format!("printed `{}`: {why}", String::from_iter(line.chars().take(60))),
         )
     }
@@ -455,7 +458,7 @@ impl Programs {
     }
 
     /// A failure for which the client or any server may be to blame.
-    pub fn stuck(&self, client: ProcessId, verb: &str, what: &str) -> Stop {
+    pub fn stuck(&self, client: ProcessId, flaw: ProgramFlaw, what: &str) -> Stop {
         let concerned = self.all.iter().filter(|(process, program)| program.is_server || **process == client);
         let last_lines = concerned.flat_map(|(_, Program { name, last_lines, .. })| {
             last_lines
@@ -464,7 +467,7 @@ impl Programs {
                 .map(move |line| format!("{name}: {line}"))
         });
         let mut failure = ProgramFailure::new(self.commands.hide_passwords(what), last_lines.collect());
-        failure.name = format!("client-{verb}");
+        failure.name = format!("client-{}", flaw.word());
         Stop::Failed(failure)
     }
 }

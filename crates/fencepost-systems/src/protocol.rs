@@ -3,21 +3,36 @@
 use fencepost_model::{Call, Span, Token};
 use serde::Deserialize;
 use serde_json::json;
+use std::sync::Arc;
 
-/// `owner` is `None` for a client that has only one.
-pub(crate) fn request(id: u64, owner: Option<u32>, call: Call, lock: &str, ttl: Span, wait: Span) -> String {
+/// An owner's number within its client, and the name of a lock.
+pub(crate) type OwnerAndLock = (u32, Arc<str>);
+
+/// `owner` is `None` for a client that has only one, and `wait` for an acquire without a time-out.
+pub(crate) fn request(
+    id: u64,
+    owner: Option<u32>,
+    call: Call,
+    lock: &str,
+    ttl: Span,
+    wait: Option<Span>,
+) -> String {
     let mut line = json!({ "id": id, "op": call, "lock": lock });
     if matches!(call, Call::Acquire | Call::Enter | Call::Extend) {
         line["ttl_ms"] = ttl.as_millis().into();
     }
-    if matches!(call, Call::Acquire | Call::Enter) {
-        // Many libraries take a wait of 0 to mean "for ever".
-        line["wait_ms"] = wait.as_millis().max(1).into();
+    if let (Call::Acquire | Call::Enter, Some(wait)) = (call, wait) {
+        line["wait_ms"] = wait.as_millis().into();
     }
     if let Some(owner) = owner {
         line["owner"] = owner.into();
     }
     line.to_string()
+}
+
+/// Cancels the acquire with this id.
+pub(crate) fn cancel(id: u64) -> String {
+    json!({ "id": id, "op": "cancel" }).to_string()
 }
 
 /// A line of a client's standard output.

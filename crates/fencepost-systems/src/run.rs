@@ -9,6 +9,7 @@ use crate::lock::ClientLock;
 use crate::machine::Machine;
 use crate::prepare::PreparedFolders;
 use crate::programs::{Programs, Purpose, Stop};
+use crate::protocol::OwnerAndLock;
 use crate::warm_up::{WarmedUp, warm_up};
 use fencepost_lock::{AnyLock, ErasedLock};
 use fencepost_model::{
@@ -18,6 +19,9 @@ use fencepost_model::{
 use fencepost_sim::{ClientContext, FaultOutcome, NotStarted, RealRun, Server, ServerContext};
 use std::cell::RefCell;
 use std::rc::Rc;
+
+/// The messages that may follow each other while a library finishes an attempt and cleans up.
+const MESSAGES_TO_CANCEL: u64 = 20;
 
 pub(crate) type SharedRun = Rc<RefCell<Run>>;
 
@@ -36,6 +40,10 @@ pub(crate) struct Run {
     pub calm_from: Instant,
     /// How long a client may be stuck after that.
     pub patience: Span,
+    /// The time within which a cancelled acquire has to end.
+    pub cancel_time: Span,
+    /// The number of planned faults that disturb machines or the network.
+    pub disturbances: usize,
     /// Whether a program has failed, so that the run ends at this instant.
     pub has_stopped: bool,
     /// Whether the workload wanted to extend a lock that has a deadline.
@@ -100,6 +108,9 @@ impl Run {
             has_harsh_io: plan.has_harsh_io(),
             calm_from: Instant::START + plan.length,
             patience: plan.progress_bound + settings.span(TTL),
+            cancel_time: system.client.hand_over(settings.span(TTL), plan.data_servers().count())
+                + plan.network.latency.max().saturating_mul(MESSAGES_TO_CANCEL),
+            disturbances: plan.faults.iter().filter(|it| !it.what.is_ordinary_use()).count(),
             has_stopped: false,
             needs_renewal: false,
             has_renewed: false,
@@ -113,6 +124,13 @@ impl Run {
 
     pub fn conversation(&mut self, client: ProcessId) -> &mut Conversation {
         self.conversations.get_mut(&client).expect("a client's lock is made before it starts")
+    }
+
+    /// Does nothing for a client that has died.
+    pub fn cancel(&mut self, client: ProcessId, of: OwnerAndLock) {
+        if let Some(conversation) = self.conversations.get_mut(&client) {
+            conversation.cancel(of);
+        }
     }
 
     pub fn waits_for_a_holder(&self, client: ProcessId) -> bool {
@@ -156,7 +174,7 @@ impl RealRun for Started {
             .borrow_mut()
             .conversations
             .entry(env.process())
-            .or_insert_with(|| Conversation::new(self.terms));
+            .or_insert_with(|| Conversation::new(self.terms.clone()));
         ErasedLock::boxed(ClientLock {
             env,
             run: self.run.clone(),
@@ -166,8 +184,8 @@ impl RealRun for Started {
 
     fn doubt(&self, outcomes: &[FaultOutcome]) -> Option<UnclearReason> {
         let mut faults = self.faults.iter().zip(outcomes);
-        let left_out = faults.find_map(|(fault, outcome)| impossible(fault, outcome));
         let run = self.run.borrow();
+        let left_out = faults.find_map(|(fault, outcome)| impossible(fault, outcome, &run.client));
         let lacks_renewal = run.needs_renewal && !run.has_renewed;
         let unrenewed = lacks_renewal.then(|| {
             "a workload that extends its locks, unless a client says `renewed` or offers `extend`".to_owned()
@@ -177,18 +195,16 @@ impl RealRun for Started {
 }
 
 /// Describes a fault that needs a view into the programs, or into single packets of TCP.
-fn impossible(fault: &PlannedFault, outcome: &FaultOutcome) -> Option<String> {
+fn impossible(fault: &PlannedFault, outcome: &FaultOutcome, client: &ClientProfile) -> Option<String> {
     use TriggerEvent::{AcquireSent, Expired, Granted};
     let (word, is_missed) = (fault.what.word(), *outcome == FaultOutcome::NotFired);
     match (&fault.what, &fault.place) {
-        (
-            Fault::Evict { .. }
-            | Fault::Cancel { .. }
-            | Fault::Loss { .. }
-            | Fault::Duplicate { .. }
-            | Fault::Reorder { .. },
-            _,
-        ) => Some(format!("the fault `{word}`")),
+        (Fault::Evict { .. } | Fault::Loss { .. } | Fault::Duplicate { .. } | Fault::Reorder { .. }, _) => {
+            Some(format!("the fault `{word}`"))
+        }
+        (Fault::Cancel { .. }, _) if !client.offers(Offer::Cancel) => {
+            Some("the fault `cancel`, unless its file offers that".to_owned())
+        }
         (Fault::Hang { background: true, .. }, _) => Some("a `hang` of its background tasks".to_owned()),
         (_, Placement::On(trigger))
             if matches!(trigger.event, Granted | Expired | AcquireSent)

@@ -9,7 +9,7 @@ use crate::descriptor::TTL;
 use crate::file::CheckedSystem;
 use crate::programs::{Programs, Stop, draw};
 use fencepost_machine::MachineInput;
-use fencepost_model::{Call, Plan, ProcessId, ProcessRole, Roster, Span};
+use fencepost_model::{Call, Plan, ProcessId, ProcessRole, ProgramFlaw, Roster, Span};
 use fencepost_sim::EPOCH;
 
 /// The longest wait for a grant, and for an answer.
@@ -72,7 +72,7 @@ pub(crate) fn warm_up(
         let text = system.file.leader.as_ref().map_or("", |text| text.get_ref());
         return Err(warm.calm.programs.stuck(
             first,
-            "hangs",
+            ProgramFlaw::Hangs,
             &format!("a lock was granted, but no server printed `{text}`"),
         ));
     }
@@ -100,7 +100,7 @@ impl WarmUp<'_> {
     }
 
     fn start_client(&mut self, client: ProcessId) -> Result<(), Stop> {
-        self.calm.conversations.insert(client, Conversation::new(self.terms));
+        self.calm.conversations.insert(client, Conversation::new(self.terms.clone()));
         self.start(client)
     }
 
@@ -115,7 +115,7 @@ impl WarmUp<'_> {
             if self.calm.now >= end {
                 let error = conversation.last_error.as_ref().map(|error| format!(", but `{error}`"));
                 let what = format!("the client got no lock in {LIMIT}{}", error.unwrap_or_default());
-                return Err(self.calm.programs.stuck(client, "keeps-failing", &what));
+                return Err(self.calm.programs.stuck(client, ProgramFlaw::KeepsFailing, &what));
             }
             self.calm.run_for(RETRY, |_| false)?;
         }
@@ -132,6 +132,6 @@ impl WarmUp<'_> {
             return Ok(());
         }
         let what = format!("the client did not answer for {LIMIT}; it has to flush each line that it prints");
-        Err(calm.programs.stuck(client, "hangs", &what))
+        Err(calm.programs.stuck(client, ProgramFlaw::Hangs, &what))
     }
 }

@@ -7,10 +7,13 @@ use crate::cause::FaultFamily;
 use crate::subject::Subject;
 use fencepost_model::property_name::{FENCING, KEEPS_SERVING, PROGRESS};
 use fencepost_model::{
-    ClientEvent, EventKind, Evidence, Fault, Finding, Instant, Plan, ProcessId, ProcessRole, Span, Violation,
-    WorldEvent,
+    ClientEvent, EventKind, Evidence, Fault, Finding, Instant, Offer, Outcome, Plan, ProcessId, ProcessRole,
+    ProgramFlaw, Span, TenureId, TraceEvent, Violation, WorldEvent,
 };
 use fencepost_sim::RunResult;
+
+/// The age from which a lease counts as used up, in millionths of it.
+const WHOLE_LEASE: u64 = 900_000;
 
 /// Empty unless the lock is real. The run has to be recorded.
 pub(crate) fn finding_name(
@@ -23,6 +26,13 @@ pub(crate) fn finding_name(
     let Some(lease) = subject.lease().filter(|_| subject.is_real()) else { return String::new() };
     let faults = faults_before(violation.at, plan, run);
     let symptom = match (&violation.evidence, property) {
+        (Evidence::Overlap { first, from, .. }, _)
+            if subject.client.offers(Offer::Extend)
+                && unwatched_lease_start(*first, *from, run)
+                    .is_some_and(|it| from.since(it) >= lease.millionths(WHOLE_LEASE)) =>
+        {
+            return "two-holders/lease-ran-out".to_owned();
+        }
         (Evidence::Overlap { .. }, _) => {
             return format!("two-holders/{}", cause_of_overlap(violation, &faults, lease, run));
         }
@@ -35,16 +45,62 @@ pub(crate) fn finding_name(
         _ => property,
     };
     // A leak grows over the whole run, so an earlier fault says nothing about its cause.
-    if symptom.contains("-leaks-") {
+    if flaw_of(violation) == Some(ProgramFlaw::LeaksConnections) {
         return symptom.to_owned();
     }
     format!("{symptom}/{}", if faults.is_empty() { "no-fault" } else { "after-fault" })
 }
 
-/// Whether a finding says nothing new beside a known one. In a short hold, a holder that is never told only seems to be
-/// told late.
+fn flaw_of(violation: &Violation) -> Option<ProgramFlaw> {
+    match &violation.evidence {
+        Evidence::Misbehaviour { finding: Finding::ProgramFailed(failure), .. } => failure.flaw(),
+        _ => None,
+    }
+}
+
+/// Whether a real program would use up the real time of further runs in the same way.
+pub(crate) fn slows_all_runs(violation: &Violation, plan: &Plan, run: &RunResult) -> bool {
+    match flaw_of(violation) {
+        Some(ProgramFlaw::Floods) => faults_before(violation.at, plan, run).is_empty(),
+        flaw => matches!(flaw, Some(ProgramFlaw::FloodsOutput | ProgramFlaw::Spins)),
+    }
+}
+
+/// Whether a finding says nothing new beside a known one. A failure that needs no fault also occurs after one. In a
+/// short hold, a holder that is never told only seems to be told late.
 pub(crate) fn is_covered(name: &str, known: &str) -> bool {
-    name == known || (name, known) == ("two-holders/told-late", "two-holders/never-told")
+    let [(symptom, cause), (known_symptom, known_cause)] =
+        [name, known].map(|it| it.split_once('/').unwrap_or((it, "")));
+    symptom == known_symptom
+        && (cause == known_cause
+            || matches!((cause, known_cause), ("after-fault", "no-fault") | ("told-late", "never-told")))
+}
+
+/// The time at which a server last granted or extended a lease before `end`; `None` if its holder has a deadline.
+fn unwatched_lease_start(tenure: TenureId, end: Instant, run: &RunResult) -> Option<Instant> {
+    let acquire = run.history.iter().find_map(|event| match event.kind {
+        EventKind::Client(ClientEvent::BeliefStarted { tenure: it, tag, deadline: None, .. })
+            if it == tenure =>
+        {
+            Some(tag)
+        }
+        _ => None,
+    })?;
+    let (holder, mut replied, mut start) = (run.roster.process_of(acquire.owner), None, None);
+    for event in run.history.iter().take_while(|it| it.at <= end) {
+        match event.kind {
+            EventKind::Trace(TraceEvent::Command { target, took: Some(took), .. }) if target == holder => {
+                replied = Some(event.at - took)
+            }
+            EventKind::Client(ClientEvent::Returned {
+                tag,
+                outcome: Outcome::Granted { .. } | Outcome::Extended { .. },
+                ..
+            }) if tag.of_attempt() == acquire => start = replied,
+            _ => {}
+        }
+    }
+    start
 }
 
 struct Strike<'a> {
@@ -63,7 +119,7 @@ fn faults_before<'a>(end: Instant, plan: &Plan, run: &'a RunResult) -> Vec<Strik
         let EventKind::World(WorldEvent::Fired { fault, lasts, struck, .. }) = &event.kind else {
             return None;
         };
-        let what = Some(&plan.faults[fault.index()].what).filter(|it| it.ordinary_delay().is_none())?;
+        let what = Some(&plan.faults[fault.index()].what).filter(|it| !it.is_ordinary_use())?;
         let lasts = match what {
             Fault::Kill { restart_after, .. } | Fault::PowerCut { restart_after, .. } => {
                 restart_after.unwrap_or(plan.length)
@@ -123,7 +179,7 @@ fn cause_of_overlap(
         .map(|it| it.until.since(it.from.max(recent)).min(it.silence))
         .fold(Span::ZERO, |sum, it| sum + it);
     let is_cut_off = !has_deadline && silence >= lease.millionths(300_000);
-    let is_old = from.since(got) >= lease.millionths(900_000);
+    let is_old = from.since(got) >= lease.millionths(WHOLE_LEASE);
     match faults().next() {
         _ if is_cut_off && until.map_or(run.ended_at, |it| it.at).since(from) > lease.saturating_mul(3) => {
             "never-told"

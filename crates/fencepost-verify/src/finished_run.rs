@@ -2,7 +2,7 @@
 
 use crate::cause::is_flood;
 use crate::coverage::Excess;
-use crate::finding_name::{finding_name, is_covered};
+use crate::finding_name::{finding_name, is_covered, slows_all_runs};
 use crate::limit_cause::LimitCause;
 use crate::situation::{fired, with_fired_faults};
 use crate::subject::Subject;
@@ -149,8 +149,7 @@ impl FinishedRun<'_> {
             *tally.coverage.accepted.entry(known.clone()).or_default() += 1;
         } else if is_to_blame {
             tally.add_example(example());
-            tally.is_final |= is_runaway(violation)
-                || ["-floods/no-fault", "-floods-output", "-spins"].iter().any(|it| name.contains(it));
+            tally.is_final |= is_runaway(violation) || slows_all_runs(violation, plan, result);
             return;
         }
         // A use case, such as a migration, can also be harmed in ways that no lock prevents.

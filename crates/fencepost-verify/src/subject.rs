@@ -68,6 +68,7 @@ impl Subject {
         let to_callers = if variant.kind.is_real() { SEEN_BY_CALLERS } else { &[] };
         let mut features = variant.features();
         features.extend |= stated.client.offers(Offer::Extend);
+        features.status |= stated.client.offers(Offer::Status);
         let loses_data = variant.settings.get("keeps-data") == Some(&SettingValue::Flag(false));
         Subject {
             variant: variant.clone(),
@@ -183,6 +184,7 @@ impl Subject {
     /// Whether a tame world may have this fault. The usual assumptions are kept by reducing faults instead.
     pub(crate) fn is_tolerated(&self, kind: FaultKind) -> bool {
         self.tolerates.as_ref().is_none_or(|all| kind.is_among(all))
+            || kind == FaultKind::Cancel && self.client.offers(Offer::Cancel)
     }
 
     /// Whether a violation is a broken promise. `is_tame` says that the world was reduced to the assumptions.

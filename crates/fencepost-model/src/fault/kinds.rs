@@ -153,4 +153,10 @@ impl Fault {
         };
         (by <= Span::from_millis(10)).then_some(by)
     }
+
+    /// Whether a real client has to work through this fault as if there were none.
+    #[doc(hidden)]
+    pub fn is_ordinary_use(&self) -> bool {
+        self.ordinary_delay().is_some() || matches!(self, Fault::Cancel { .. })
+    }
 }

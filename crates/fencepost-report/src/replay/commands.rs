@@ -167,6 +167,8 @@ fn news_in(line: &str) -> Option<(&'static str, String)> {
         [Some("release"), ..] => Some(("", "is asked to release".to_owned())),
         [Some("enter"), ..] => Some(("", "is asked for a second acquire".to_owned())),
         [Some("leave"), ..] => Some(("", "is asked to undo that acquire".to_owned())),
+        [Some("cancel"), ..] => Some(("", "is asked to cancel its acquire".to_owned())),
+        [Some("status"), ..] => Some(("", "is asked whether it holds the lock".to_owned())),
         [_, Some(error), _] => Some(("error", format!("answers with an error: {}", one_line(error)))),
         [.., Some(lock)] => Some(("", format!("says that {} is lost", one_line(lock)))),
         _ => None,

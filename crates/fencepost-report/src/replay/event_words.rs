@@ -22,7 +22,7 @@ pub(super) fn outcome_word(outcome: &Outcome) -> &'static str {
         Outcome::NotHeld => "was not held",
         Outcome::Free => "it is free",
         Outcome::Held { by_me: true } => "it is mine",
-        Outcome::Held { by_me: false } => "it is held",
+        Outcome::Held { by_me: false } => "it is not mine",
         Outcome::Refused { reason } => refusal(*reason),
         Outcome::Unknown => "answer unknown",
     }

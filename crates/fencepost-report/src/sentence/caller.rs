@@ -23,7 +23,7 @@ pub(super) fn sentence(violation: &Violation, call: &str, roster: &Roster) -> St
             format!("{call} failed after {took}, although the servers and the network worked")
         }
         CallerFlaw::FalseRefusal => {
-            format!("{call} was refused, although {owner} held the lock and everything worked")
+            format!("{call} answered \"not held\", although {owner} held the lock and everything worked")
         }
         CallerFlaw::FalseExtension => {
             format!("{call} succeeded, although the lock had gone to another owner")
@@ -34,6 +34,12 @@ pub(super) fn sentence(violation: &Violation, call: &str, roster: &Roster) -> St
         CallerFlaw::FalseLoss => {
             format!("{owner} lost `{lock}` {took} after it got it at {began}, although everything worked")
         }
+        CallerFlaw::FalseStatus => {
+            format!("{call} said that it held the lock, which it had released or not got")
+        }
+        CallerFlaw::StaleStatus => format!(
+            "{call} said that it held the lock, which had gone to another owner more than {bound} earlier"
+        ),
         other => other.meaning().to_owned(),
     }
 }

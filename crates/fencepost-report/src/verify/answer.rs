@@ -73,18 +73,20 @@ pub struct LockAnswer {
 }
 
 fn not_tried(Subject { client, promises, .. }: &Subject) -> Vec<String> {
-    let is_lacking =
-        |offer: &&Offer| !(client.offers(**offer) || **offer == Offer::SecondAcquire && client.can_enter());
-    let uses = list(
-        [Offer::Owners, Offer::Extend, Offer::SecondAcquire].iter().filter(is_lacking).map(|it| it.meaning()),
-    );
+    let is_lacking = |offer: &Offer| match offer {
+        Offer::Reentry => false,
+        Offer::SecondAcquire => !client.can_enter(),
+        _ => !client.offers(*offer),
+    };
+    let uses = list(Offer::ALL.iter().map(|(offer, ..)| *offer).filter(is_lacking).map(Offer::meaning));
     let unpromised =
         list([EXCLUSIVE_BELIEF, PROGRESS].iter().chain(SEEN_BY_CALLERS).filter(|it| !promises.contains(it)));
     let all = [
         (!uses.is_empty()).then(|| format!("{uses}: not in `offers`")),
         (!unpromised.is_empty()).then(|| format!("{unpromised}: not in `promises`")),
-        (!client.keeps_waits)
-            .then(|| "whether a wait lasts as long as asked: that needs `format = 3`".to_owned()),
+        (!client.is_strict).then(|| {
+            "the length of waits, and loss notices after a release: they need `format = 3`".to_owned()
+        }),
     ];
     all.into_iter().flatten().collect()
 }

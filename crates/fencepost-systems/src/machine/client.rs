@@ -1,12 +1,14 @@
 //! Hands a client its requests, and reports one that is stuck or sends too much.
 
 use super::Turn;
+use crate::notices::StrayLoss;
 use crate::programs::Stop;
+use crate::protocol;
 use crate::traffic::{MAX_CONNECTIONS, Traffic};
 use crate::warm_up;
 use fencepost_machine::{MachineInput, StreamId};
-use fencepost_model::Instant;
-use std::collections::{BTreeMap, BTreeSet};
+use fencepost_model::{Instant, ProgramFlaw};
+use std::collections::BTreeMap;
 
 #[derive(Default)]
 pub(super) struct ClientState {
@@ -15,8 +17,9 @@ pub(super) struct ClientState {
     /// The start of the client's unbroken series of errors.
     errors_since: Option<Instant>,
     traffic: Traffic,
-    /// The leaks that have been reported.
-    leaks: BTreeSet<&'static str>,
+    /// The time at which each open acquire was cancelled, by its id.
+    cancelled: BTreeMap<u64, Instant>,
+    reported: Vec<ProgramFlaw>,
 }
 
 impl ClientState {
@@ -39,12 +42,10 @@ impl Turn<'_, '_> {
             return Ok(());
         }
         let (calm_from, patience) = (self.run.calm_from, self.run.patience);
+        self.pass_on_cancels()?;
         while let Some((id, line, wait)) = self.run.conversation(process).next_line(self.world.mono()) {
             self.machine.client.answers_due.insert(id, (calm_from.max(now) + wait + patience, line.clone()));
-            self.machine.client.traffic.restart_window(now);
-            self.world.report_printed(process, &format!("→ {line}"));
-            self.run.note_contest(process);
-            self.step(MachineInput::Line(line))?;
+            self.tell(line)?;
         }
         // A client that ignores its time-out is not hung while somebody else holds its lock.
         if self.run.waits_for_a_holder(process) {
@@ -58,21 +59,60 @@ impl Turn<'_, '_> {
         let (conversation, client) = (self.run.conversation(process), &mut self.machine.client);
         let has_answered = client.answers_due.keys().any(|id| !conversation.is_open(*id));
         client.answers_due.retain(|id, _| conversation.is_open(*id));
+        client.cancelled.retain(|id, _| conversation.is_open(*id));
         client.errors_since =
             conversation.last_error.as_ref().and(client.errors_since.or(Some(now.max(calm_from))));
-        let (verb, what) = match (&conversation.last_error, client.errors_since, client.first_due()) {
-            (_, _, Some((due, line))) if now >= *due => ("hangs", format!("has not answered `{line}`")),
+        let (flaw, what) = match (&conversation.last_error, client.errors_since, client.first_due()) {
+            (_, _, Some((due, line))) if now >= *due => {
+                (ProgramFlaw::Hangs, format!("has not answered `{line}`"))
+            }
             (Some(error), Some(since), _) if has_answered && now >= since + patience => {
-                ("keeps-failing", format!("still answers `{error}`"))
+                (ProgramFlaw::KeepsFailing, format!("still answers `{error}`"))
             }
             _ => return Ok(()),
         };
         let name = self.run.programs.name(process);
         Err(self.run.programs.stuck(
             process,
-            verb,
+            flaw,
             &format!("{patience} after all faults, the client on {name} {what}"),
         ))
+    }
+
+    /// Hands over the new cancellations, and reports an earlier one that the client has ignored.
+    fn pass_on_cancels(&mut self) -> Result<(), Stop> {
+        let (process, now) = (self.machine.process, self.world.true_time());
+        let oldest = self.machine.client.cancelled.values().min().map(|at| now.since(*at));
+        if let Some(age) = oldest.filter(|age| *age > self.run.cancel_time && self.is_undisturbed()) {
+            self.report_once(
+                ProgramFlaw::IgnoresCancel,
+                &format!("went on with an acquire for {} after it was cancelled", age.in_seconds()),
+            );
+        }
+        while let Some(id) = self.run.conversation(process).cancels.pop_front() {
+            self.machine.client.cancelled.insert(id, now);
+            self.tell(protocol::cancel(id))?;
+        }
+        Ok(())
+    }
+
+    fn tell(&mut self, line: String) -> Result<(), Stop> {
+        self.machine.client.traffic.restart_window(self.world.true_time());
+        self.world.report_printed(self.machine.process, &format!("→ {line}"));
+        self.run.note_contest(self.machine.process);
+        self.step(MachineInput::Line(line))
+    }
+
+    fn is_undisturbed(&self) -> bool {
+        self.run.disturbances == 0 || !self.world.has_had_fault()
+    }
+
+    /// Reports a flaw after which the run can go on.
+    fn report_once(&mut self, flaw: ProgramFlaw, what: &str) {
+        if !self.machine.client.reported.contains(&flaw) {
+            self.machine.client.reported.push(flaw);
+            self.world.report_failure(self.run.programs.named_failure(self.machine.process, flaw, what));
+        }
     }
 
     /// Takes a line of a client's standard output.
@@ -83,6 +123,13 @@ impl Turn<'_, '_> {
         let heard = self.run.conversation(process).hear(line, self.world.mono());
         heard.map_err(|why| self.run.programs.nonsense(process, line, &why))?;
         self.run.note_contest(process);
+        match self.run.conversation(process).losses.stray.take() {
+            Some(StrayLoss::AfterRelease(_)) if !self.is_undisturbed() => {}
+            Some(StrayLoss::AfterRelease(what) | StrayLoss::Repeated(what)) => {
+                self.report_once(ProgramFlaw::InventsLoss, &what)
+            }
+            None => {}
+        }
         self.count_line()
     }
 
@@ -90,7 +137,7 @@ impl Turn<'_, '_> {
         let (process, flood) =
             (self.machine.process, self.machine.client.traffic.count_line(self.world.true_time()));
         let flood = flood.filter(|_| self.run.is_client(process));
-        flood.map_or(Ok(()), |what| Err(self.run.programs.failed(process, "floods-output", &what)))
+        flood.map_or(Ok(()), |what| Err(self.run.programs.failed(process, ProgramFlaw::FloodsOutput, &what)))
     }
 
     /// Fails for a flood, which would keep the run from ending. After a leak, the run goes on.
@@ -99,28 +146,25 @@ impl Turn<'_, '_> {
         let server = self.run.programs.streams.get(stream).map(|end| end.peer);
         let Some(server) = server.filter(|_| self.run.is_client(process)) else { return Ok(()) };
         client.traffic.note_use(self.run.conversation(process).in_use(), now);
-        let (verb, leak) = match input {
+        let (flaw, leak) = match input {
             MachineInput::Connect { .. } => {
                 let open = self.run.programs.streams.open_between(process, server);
                 (
-                    "leaks-connections",
+                    ProgramFlaw::LeaksConnections,
                     (open > MAX_CONNECTIONS).then(|| format!("had {open} open connections to one server")),
                 )
             }
             // After a fault, a library may clean up for any time.
             MachineInput::Data { bytes, .. } => (
-                "keeps-sending",
-                client
-                    .traffic
-                    .stale_request(bytes, self.run.lease, now)
-                    .filter(|_| !self.world.has_had_fault()),
+                ProgramFlaw::KeepsSending,
+                client.traffic.stale_request(bytes, self.run.lease, now).filter(|_| self.is_undisturbed()),
             ),
             _ => return Ok(()),
         };
-        if let Some(what) = leak.filter(|_| client.leaks.insert(verb)) {
-            self.world.report_failure(self.run.programs.named_failure(process, verb, &what));
+        if let Some(what) = leak {
+            self.report_once(flaw, &what);
         }
-        let flood = client.traffic.count_message(server, self.run.owners, now);
-        flood.map_or(Ok(()), |what| Err(self.run.programs.failed(process, "floods", &what)))
+        let flood = self.machine.client.traffic.count_message(server, self.run.owners, now);
+        flood.map_or(Ok(()), |what| Err(self.run.programs.failed(process, ProgramFlaw::Floods, &what)))
     }
 }

@@ -7,7 +7,8 @@ use super::dice::percent;
 use super::routine::Routine;
 use crate::subject::Subject;
 use fencepost_model::{
-    Call, ClientEvent, Distribution, Event, EventKind, Fault, Offer, PacketFault, ProcessId, Span, TraceEvent,
+    Call, ClientEvent, Distribution, Event, EventKind, Fault, Offer, OpTag, Outcome, PacketFault, Span,
+    TraceEvent,
 };
 use fencepost_scenario::drawn::Timing;
 use fencepost_sim::RunResult;
@@ -15,6 +16,23 @@ use std::collections::BTreeMap;
 
 /// The most different messages of one kind that get a fault.
 const MAX_PER_KIND: usize = 4;
+/// The same for a wait that fails.
+const LAST_OF_A_WAIT: usize = 2;
+
+/// One message of a client.
+struct Place {
+    client: String,
+    kind: &'static str,
+    nth: u32,
+}
+
+impl Place {
+    fn struck(&self, mut routine: Routine, effect: PacketFault<Distribution>) -> Routine {
+        let (kind, client) = (self.kind.to_owned(), Some(self.client.clone()));
+        routine.fault = Some((Timing::Implied, Fault::Message { kind, nth: self.nth, client, effect }));
+        routine
+    }
+}
 
 /// The run without faults. Its holds end just before the lease does, which is after a library's first renewal.
 pub(super) fn rehearsal(subject: &Subject, lease: Span) -> Routine {
@@ -31,7 +49,9 @@ fn turns(subject: &Subject, lease: Span, hold: u64, length: u64) -> Routine {
 /// Each message is late, lost with its connection, or later than a lease. A late command does harm once its sender has
 /// given it up, and a late reply while its receiver still waits.
 pub(super) fn routines(subject: &Subject, lease: Span, run: &RunResult) -> Vec<Routine> {
-    let Some((client, places)) = places(run) else { return Vec::new() };
+    let mut grants = returns(run).filter(|(_, outcome)| matches!(outcome, Outcome::Granted { .. }));
+    let Some((acquire, _)) = grants.nth(1) else { return Vec::new() };
+    let places = places(run, acquire, Call::Release, MAX_PER_KIND);
     let delay = |share| PacketFault::Delay(Distribution::constant(percent(lease, share)));
     let mut all = Vec::from_iter(
         first_renewal(run)
@@ -40,21 +60,41 @@ pub(super) fn routines(subject: &Subject, lease: Span, run: &RunResult) -> Vec<R
     );
     for effects in [[delay(75), delay(28)], [PacketFault::Lose, PacketFault::Lose], [delay(130), delay(130)]]
     {
-        for &(kind, nth) in &places {
+        for place @ Place { kind, .. } in &places {
             // The harm of a failed renewal shows only in a longer hold.
-            let mut routine = if kind.starts_with("extend") {
+            let routine = if kind.starts_with("extend") {
                 turns(subject, lease, 250, 600)
             } else {
                 rehearsal(subject, lease)
             };
             let effect = effects[usize::from(kind.ends_with("-reply"))].clone();
-            let client = Some(run.roster.process(client).to_owned());
-            routine.fault =
-                Some((Timing::Implied, Fault::Message { kind: kind.to_owned(), nth, client, effect }));
-            all.push(routine);
+            all.push(place.struck(routine, effect));
         }
     }
     all
+}
+
+/// The run without faults in which a wait ends before the holder's work does.
+pub(super) fn failed_wait(lease: Span) -> Routine {
+    Routine::new("failed-wait", lease, 70, 300).thinking(60).waiting(percent(lease, 20))
+}
+
+/// Resets the connection at the last messages of the first failed wait, with which a library cleans up.
+pub(super) fn in_failed_wait(lease: Span, run: &RunResult) -> Vec<Routine> {
+    let failed = returns(run).find(|(_, outcome)| !matches!(outcome, Outcome::Granted { .. }));
+    let places =
+        failed.into_iter().flat_map(|(acquire, _)| places(run, acquire, Call::Acquire, LAST_OF_A_WAIT));
+    places.map(|place| place.struck(failed_wait(lease), PacketFault::Lose)).collect()
+}
+
+/// The acquires of a run in the order of their answers.
+fn returns(run: &RunResult) -> impl Iterator<Item = (OpTag, Outcome)> {
+    run.history.iter().filter_map(|event| match event.kind {
+        EventKind::Client(ClientEvent::Returned { tag, call: Call::Acquire, outcome, .. }) => {
+            Some((tag, outcome))
+        }
+        _ => None,
+    })
 }
 
 /// The time from the first grant to the holder's next command.
@@ -71,20 +111,15 @@ fn first_renewal(run: &RunResult) -> Option<Span> {
     Some(run.history.iter().find(is_renewal)?.at.since(granted))
 }
 
-/// The client with the second grant, and the kind and number of its messages in that turn. Of a command that it
-/// repeats, the last one counts.
-fn places(run: &RunResult) -> Option<(ProcessId, Vec<(&'static str, u32)>)> {
-    let mut grants = run.history.iter().filter_map(|event| match event.kind {
-        EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => Some(tag),
-        _ => None,
-    });
-    let acquire = grants.nth(1)?;
+/// The latest messages of each kind, up to the end of the `last` call of a turn. Of a command that the client repeats,
+/// the last one counts.
+fn places(run: &RunResult, acquire: OpTag, last: Call, per_kind: usize) -> Vec<Place> {
     let client = run.roster.process_of(acquire.owner);
     let mut kinds: BTreeMap<&'static str, (u32, BTreeMap<&str, u32>)> = BTreeMap::new();
     for event in &run.history {
         match &event.kind {
-            EventKind::Client(ClientEvent::Returned { tag, call: Call::Release, .. })
-                if tag.of_attempt() == acquire =>
+            EventKind::Client(ClientEvent::Returned { tag, call, .. })
+                if *call == last && tag.of_attempt() == acquire =>
             {
                 break;
             }
@@ -101,7 +136,11 @@ fn places(run: &RunResult) -> Option<(ProcessId, Vec<(&'static str, u32)>)> {
     let of_kind = |(kind, (_, last_by_name)): (&'static str, (u32, BTreeMap<&str, u32>))| {
         let mut numbers = Vec::from_iter(last_by_name.into_values());
         numbers.sort_unstable();
-        numbers.into_iter().rev().take(MAX_PER_KIND).map(move |nth| (kind, nth))
+        numbers.into_iter().rev().take(per_kind).map(move |nth| Place {
+            client: run.roster.process(client).to_owned(),
+            kind,
+            nth,
+        })
     };
-    Some((client, kinds.into_iter().flat_map(of_kind).collect()))
+    kinds.into_iter().flat_map(of_kind).collect()
 }

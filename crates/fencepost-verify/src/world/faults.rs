@@ -106,6 +106,7 @@ impl<'a> Incident<'a> {
             DiskError | Corrupt | Wipe => {
                 usize::from(subject.tolerates.as_ref().is_some_and(|all| all.contains(&kind)))
             }
+            Cancel if subject.client.offers(fencepost_model::Offer::Cancel) => 1,
             Evict | Cancel | Message if subject.is_real() => 0,
             Evict | Stall if subject.servers.is_empty() => 0,
             Loss | Duplicate | Reorder if !has_datagrams && !subject.features.datagrams => 0,

@@ -134,14 +134,20 @@ impl World {
     }
 }
 
-/// All routines of a real system. `record` runs the one that shows its commands.
+/// All routines of a real system. `record` runs those that show its commands.
 pub(crate) fn routines(
     subject: &Subject,
-    record: impl FnOnce(&Routine) -> Result<RunResult, String>,
+    record: impl Fn(&Routine) -> Result<RunResult, String>,
 ) -> Result<Vec<Routine>, String> {
     let Some(lease) = subject.lease().filter(|_| subject.is_real()) else { return Ok(Vec::new()) };
     let run = record(&commands::rehearsal(subject, lease))?;
-    Ok([routine::all(subject, lease), commands::routines(subject, lease, &run)].concat())
+    let failed = record(&commands::failed_wait(lease))?;
+    Ok([
+        routine::all(subject, lease),
+        commands::routines(subject, lease, &run),
+        commands::in_failed_wait(lease, &failed),
+    ]
+    .concat())
 }
 
 /// Decides whether a world's faults aim at the protocol. The choice is made per batch, so that these worlds

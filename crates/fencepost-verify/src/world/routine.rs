@@ -2,8 +2,8 @@
 
 use super::TimedFault;
 use super::dice::{percent, range};
-use super::targets::all_servers;
-use super::workload::IN_STEP;
+use super::targets::{all_servers, any_server};
+use super::workload::{IN_STEP, STATUS_CALLS};
 use crate::subject::Subject;
 use fencepost_model::{Direction, Distribution, Fault, Offer, Span, Split, TriggerEvent, WorkloadPlan};
 use fencepost_scenario::drawn::{Conditions, FaultAction, TargetSpec, Timing};
@@ -16,7 +16,10 @@ const MANY: u32 = 110;
 /// Longer than the bound of `progress`, without its lease.
 const RECOVERY: Span = Span::from_secs(70);
 
-/// A use of the lock with at most one fault. Times of work are in percent of the lease.
+/// The name of a second lock. It begins with that of the first, because some libraries list keys by their prefix.
+const SIMILAR_NAME: &str = "orders-2";
+
+/// A use of the lock with at most one kind of fault. Times of work are in percent of the lease.
 #[derive(Clone)]
 pub(crate) struct Routine {
     pub name: &'static str,
@@ -58,7 +61,7 @@ impl Routine {
         routine
     }
 
-    fn waiting(mut self, time: Span) -> Routine {
+    pub(super) fn waiting(mut self, time: Span) -> Routine {
         self.work.patience = time.max(MILLISECOND);
         self
     }
@@ -69,10 +72,17 @@ impl Routine {
         self
     }
 
-    /// Lets all owners ask at the same instant in each round.
-    fn in_step(mut self) -> Routine {
-        IN_STEP.clone_into(&mut self.work.name);
+    fn doing(mut self, workload: &str) -> Routine {
+        workload.clone_into(&mut self.work.name);
         self
+    }
+
+    fn named(&self, name: &'static str) -> Routine {
+        Routine { name, ..self.clone() }
+    }
+
+    fn cancelled(self, every: Distribution) -> Routine {
+        Routine { fault: Some((Timing::Every(every), Fault::Cancel { who: TargetSpec::AnyClient })), ..self }
     }
 
     /// Makes one client so much slower that a whole release of the other fits between two of its commands.
@@ -122,7 +132,7 @@ impl Routine {
     pub(super) fn is_tame(&self, subject: &Subject) -> bool {
         self.fault.iter().all(|(_, fault)| match subject.tolerates {
             Some(_) => subject.is_tolerated(fault.kind()),
-            None => fault.target() != Some(&all_servers()),
+            None => [all_servers(), any_server()].iter().all(|it| fault.target() != Some(it)),
         })
     }
 }
@@ -148,12 +158,19 @@ pub(super) fn all(subject: &Subject, lease: Span) -> Vec<Routine> {
     let rush = new("many-turns", 1, 1).paced(millis(0, 2), millis(0, 4), Span::from_secs(3));
     let queue = Routine { clients: 4, ..new("queue", 65, 400).waiting(of_lease(90).max(pause + pause)) };
     let long = new("long-holds", 260, 900);
+    let short = Routine { latency: FAST, ..new("short-waits", 70, 250).waiting(of_lease(30)) };
+    let crossing = new("near-and-far", 1, 1)
+        .paced(millis(0, 35), range(pause, pause), rounds(30))
+        .doing(IN_STEP)
+        .with_far_client();
+    let downtime =
+        Fault::Kill { who: any_server(), restart_after: Some(Distribution::constant(of_lease(150))) };
+    let mut both = new("two-locks", 30, 250);
+    both.work.locks.push(SIMILAR_NAME.to_owned());
+    (both.work.takes, both.work.ordered) = (2, true);
     let mut all = vec![
-        Routine { latency: FAST, ..new("short-waits", 70, 250).waiting(of_lease(30)) },
-        new("near-and-far", 1, 1)
-            .paced(millis(0, 35), range(pause, pause), rounds(30))
-            .in_step()
-            .with_far_client(),
+        short.clone(),
+        crossing.clone(),
         long.clone(),
         new("holder-cut-off", 500, 550).extending(renewal).struck(60, cut(TargetSpec::Holder), Span::ZERO),
         new("late-death", 550, 700).waiting(of_lease(30)).extending(renewal).struck(450, kill(), expiry),
@@ -172,12 +189,45 @@ pub(super) fn all(subject: &Subject, lease: Span) -> Vec<Routine> {
             .waiting(Span::from_millis(40)),
         new("waits-that-end-at-a-release", 1, 1)
             .paced(millis(990, 1_000), Distribution::constant(pause + Span::from_secs(2)), rounds(30))
-            .in_step()
+            .doing(IN_STEP)
             .waiting(Span::from_secs(1)),
+        both,
+        new("server-down", 60, 300).waiting(of_lease(50)).struck(10, downtime, Span::ZERO),
+        new("work-after-a-loss", 500, 300).doing(STATUS_CALLS).waiting(of_lease(200) + expiry).struck(
+            10,
+            cut(TargetSpec::Holder),
+            expiry,
+        ),
     ];
+    if client.offers(Offer::NonBlocking) {
+        let crowd = Routine { clients: 4, ..rush.named("many-tries") };
+        all.extend([short.named("tries"), crowd].map(|it| it.waiting(MILLISECOND)));
+    }
+    if client.offers(Offer::Blocking) {
+        let death = new("blocked-by-the-dead", 50, 300).struck(30, kill(), expiry);
+        let blocked = [
+            queue.named("blocked-queue"),
+            crossing.named("blocked-near-and-far"),
+            long.named("blocked-for-long"),
+            death,
+        ];
+        all.extend(blocked.map(|it| it.waiting(of_lease(1_100))));
+    }
+    if client.offers(Offer::Cancel) {
+        all.extend([
+            queue.named("cancelled-waits").cancelled(range(of_lease(20), of_lease(60))),
+            rush.named("cancelled-turns").cancelled(millis(20, 80)),
+        ]);
+    }
+    if client.offers(Offer::Status) {
+        all.extend(
+            [short.named("status-calls"), new("late-status-calls", 400, 450)]
+                .map(|it| it.doing(STATUS_CALLS)),
+        );
+    }
     if client.offers(Offer::Owners) {
         let mut apart = long.clone();
-        apart.work.locks.push("stock".to_owned());
+        apart.work.locks.push(SIMILAR_NAME.to_owned());
         let together = [
             ("owners-queue", 2, queue),
             ("owners-close-calls", 1, races),
@@ -193,10 +243,10 @@ pub(super) fn all(subject: &Subject, lease: Span) -> Vec<Routine> {
         ]);
     }
     if client.can_enter() {
-        for mut nested in [new("second-acquires", 70, 300), new("long-second-acquires", 300, 700)] {
-            "nested".clone_into(&mut nested.work.name);
-            all.push(nested);
-        }
+        all.extend(
+            [new("second-acquires", 70, 300), new("long-second-acquires", 300, 700)]
+                .map(|it| it.doing("nested")),
+        );
     }
     all
 }

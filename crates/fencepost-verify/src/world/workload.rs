@@ -19,6 +19,8 @@ const NAMES: [[&str; 2]; 6] = [
 
 /// The workload in which owners ask together. Only routines use it.
 pub(super) const IN_STEP: &str = "in-step";
+/// The workload in which owners ask for the status, and stay after a loss. Only routines use it.
+pub(super) const STATUS_CALLS: &str = "status-calls";
 
 /// The default work for this lock.
 pub(super) fn plain(subject: &Subject, vocabulary: &Vocabulary) -> WorkloadPlan {
@@ -79,7 +81,7 @@ fn draw_use(Frame { dice, subject, .. }: &Frame<'_>, vocabulary: &Vocabulary) ->
         // Two readers that both ask to write deadlock with any lock.
         Some(UseCase::Upgrade) => 0,
         Some(_) => 1,
-        None if name == IN_STEP => 0,
+        None if [IN_STEP, STATUS_CALLS].contains(&name) => 0,
         None => 8,
     };
     let all = vocabulary.workloads.iter().flat_map(|it| std::iter::repeat_n(it.name, weight(it.name)));

@@ -2,6 +2,7 @@
 //! as asked.
 
 use super::limits::CallerLimits;
+use super::statuses::Statuses;
 use crate::{Findings, LockState, Property};
 use fencepost_model::{
     BeliefEnd, Call, CallerFlaw, ClientEvent, Event, EventKind, Evidence, Instant, LockId, OpTag, Outcome,
@@ -16,6 +17,7 @@ const PROMPT: Span = Span::from_secs(1);
 pub(super) struct Answers {
     limits: CallerLimits,
     has_fault: bool,
+    statuses: Statuses,
     /// The number of waits that ended with an error; `None` once one has ended with a refusal.
     failed_waits: Option<u32>,
     /// The start of each owner's latest call.
@@ -38,6 +40,11 @@ impl Property for Answers {
 
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
         self.has_fault |= self.limits.effect_of(event, state).is_some();
+        if let Some(evidence) =
+            self.statuses.observe(event, &self.limits, self.has_fault.then(|| state.health().since()))
+        {
+            findings.violated(state, evidence, &[]);
+        }
         let (EventKind::Client(client), false) = (&event.kind, self.has_fault) else { return };
         match *client {
             ClientEvent::Invoked { tag, .. } => _ = self.invoked.insert(tag.owner, event.at),
@@ -45,6 +52,11 @@ impl Property for Answers {
                 let (owner, since) = (tag.owner, self.invoked[&tag.owner]);
                 let flaw = match call {
                     Call::Acquire => self.flaw_of_acquire(outcome, since, event.at),
+                    Call::Status if !self.limits.has_status => None,
+                    Call::Status if tag.attempt == tag.op && outcome == Outcome::Unknown => {
+                        Some(CallerFlaw::Error)
+                    }
+                    Call::Status if tag.attempt == tag.op => None,
                     _ => self.flaw_under_lock((owner, lock), outcome, since, event.at),
                 };
                 if let Some(flaw) = flaw.filter(|_| is_warm(tag, state)) {
@@ -76,6 +88,7 @@ impl Answers {
         Answers {
             limits,
             has_fault: false,
+            statuses: Statuses::default(),
             failed_waits: Some(0),
             invoked: BTreeMap::new(),
             holdings: BTreeMap::new(),
@@ -98,7 +111,7 @@ impl Answers {
             Outcome::Refused { reason: Refusal::TimedOut } if took + hand_over < wait => {
                 Some(CallerFlaw::ShortWait)
             }
-            _ => (took > wait + hand_over).then_some(CallerFlaw::LongWait),
+            _ => (took > wait + hand_over && !self.limits.blocks).then_some(CallerFlaw::LongWait),
         }
     }
 
@@ -116,7 +129,7 @@ impl Answers {
             }
             _ if holding.has_ended || since + self.limits.call >= holding.sure_until => None,
             Outcome::Unknown => Some(CallerFlaw::Error),
-            Outcome::NotHeld => Some(CallerFlaw::FalseRefusal),
+            Outcome::NotHeld | Outcome::Held { by_me: false } => Some(CallerFlaw::FalseRefusal),
             // The answer to a second acquire of a lock that does not count says nothing.
             Outcome::Refused { .. } => None,
             _ => (now.since(since) > PROMPT + self.limits.call).then_some(CallerFlaw::SlowCall),
@@ -125,12 +138,14 @@ impl Answers {
 
     fn note_outcome(&mut self, key: (OwnerId, LockId), outcome: Outcome, since: Instant, now: Instant) {
         let (Outcome::Granted { deadline, .. } | Outcome::Extended { deadline }) = outcome else { return };
-        let sure_until = deadline.map_or(Instant::NEVER, |_| since + self.limits.sure_lease());
+        let is_renewed = deadline.is_none() && !self.limits.needs_extensions;
+        let sure_until = if is_renewed { Instant::NEVER } else { since + self.limits.sure_lease() };
         if matches!(outcome, Outcome::Granted { .. }) {
             for (_, earlier) in self.holdings.iter_mut().filter(|((_, lock), _)| *lock == key.1) {
+                let is_over = earlier.has_ended || earlier.sure_until <= now;
+                earlier.replaced = earlier.replaced.or(is_over.then_some(now));
                 // Its lock is gone, so a refusal is true. `exclusive-belief` judges the overlap.
                 earlier.sure_until = Instant::START;
-                earlier.replaced = earlier.replaced.or(earlier.has_ended.then_some(now));
             }
             self.holdings.insert(key, Holding { sure_until, replaced: None, has_ended: false });
         } else if now > since {

@@ -3,7 +3,7 @@
 use crate::rules::MESSAGES_PER_CALL;
 use crate::{LockState, Rules};
 use fencepost_model::FaultKind::{self, Corrupt, DiskError, Drift, Jump, Kill, Restart, Skew, Suspend, Wipe};
-use fencepost_model::{ClientProfile, Event, EventKind, Plan, ProcessRole, Span, WorldEvent};
+use fencepost_model::{ClientProfile, Event, EventKind, Offer, Plan, ProcessRole, Span, WorldEvent};
 
 /// The usual calls that one call of a library may take, with its handshakes and subscriptions.
 const CALLS: u64 = 4;
@@ -16,12 +16,17 @@ pub struct CallerLimits {
     /// The wait that each acquire asks for.
     pub(super) wait: Span,
     pub(super) keeps_waits: bool,
+    /// Whether acquires get no time-out.
+    pub(super) blocks: bool,
+    pub(super) has_status: bool,
+    /// Whether a lease lasts only if its owner extends it.
+    pub(super) needs_extensions: bool,
     /// The longest time for the messages of one call.
     pub(super) call: Span,
     /// The longest wait for a free lock.
     pub(super) hand_over: Span,
     pub(super) lock_delay: Span,
-    /// The kind and the effect of each planned fault; `None` for an ordinary delay.
+    /// The kind and the effect of each planned fault; `None` for ordinary use.
     faults: Vec<Option<(FaultKind, FaultEffect)>>,
 }
 
@@ -54,14 +59,17 @@ impl CallerLimits {
         CallerLimits {
             lease,
             wait: plan.workload.patience,
-            keeps_waits: client.keeps_waits,
+            keeps_waits: client.is_strict,
+            blocks: client.time_out(plan.workload.patience, lease).is_none(),
+            has_status: client.offers(Offer::Status),
+            needs_extensions: client.offers(Offer::Extend),
             call,
             hand_over: client.hand_over(lease, plan.data_servers().count()) + call,
             lock_delay: client.lock_delay.with(lease),
             faults: plan
                 .faults
                 .iter()
-                .map(|it| it.what.ordinary_delay().is_none().then(|| effect(it.what.kind())))
+                .map(|it| (!it.what.is_ordinary_use()).then(|| effect(it.what.kind())))
                 .collect(),
         }
     }

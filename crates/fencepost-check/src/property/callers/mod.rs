@@ -6,6 +6,7 @@
 mod answers;
 mod limits;
 mod losses;
+mod statuses;
 mod unused_lock;
 
 pub use limits::CallerLimits;
