@@ -1,9 +1,12 @@
 """Answers fencepost's lines of JSON for the Python clients. Times are in seconds."""
 
 import json
+import math
+import os
 import sys
 import threading
 import time
+import traceback
 from collections import defaultdict
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
@@ -22,14 +25,15 @@ class Grant(NamedTuple):
     token: int | None = None
     # The end of the lease by `time.monotonic`.
     until: float | None = None
-    # True if the library neither tells the end of the lease nor renews it.
-    leased: bool = False
+    # Tells whether the owner holds the lock, also after the release.
+    status: Callable[[], object] | None = None
 
 
-# Takes the name, the lease and the wait. Returns None if the wait is over.
+# Takes the name, the lease and the wait, which is infinite to block. Returns None if the wait is over.
 Acquire = Callable[[str, float, float], Grant | None]
 
 _grants: dict[tuple[int | None, str], Grant] = {}
+_latest: dict[tuple[int | None, str], Grant] = {}
 # Guards the output and `_grants`, so that a loss is reported only between its grant and its release.
 _guard = threading.RLock()
 
@@ -47,18 +51,16 @@ def report_all_lost() -> None:
 
 
 def _lease(grant: Grant) -> Message:
-    if grant.until is not None:
-        return {"valid_ms": (grant.until - time.monotonic()) * 1000}
-    return {"leased": True} if grant.leased else {}
+    return {} if grant.until is None else {"valid_ms": (grant.until - time.monotonic()) * 1000}
 
 
 def _answer(acquire: Acquire, request: Message) -> None:
     op, number, key = request["op"], request["id"], (request.get("owner"), request["lock"])
-    ttl, wait = request.get("ttl_ms", 0) / 1000, request.get("wait_ms", 0) / 1000
+    ttl, wait = request.get("ttl_ms", 0) / 1000, request.get("wait_ms", math.inf) / 1000
     if op == "acquire":
         if grant := acquire(request["lock"], ttl, wait):
             with _guard:
-                _grants[key] = grant
+                _grants[key] = _latest[key] = grant
                 _say(id=number, ok=True, token=grant.token, **_lease(grant))
         else:
             _say(id=number, ok=False)
@@ -66,6 +68,9 @@ def _answer(acquire: Acquire, request: Message) -> None:
         _say(id=number, ok=extend(ttl) is not False, **_lease(_grants[key]))
     elif op == "enter" and (enter := _grants[key].enter):
         _say(id=number, ok=enter(wait) is not False)
+    elif op == "status":
+        status = _latest[key].status if key in _latest else None
+        _say(id=number, ok=bool(status and status()))
     elif op == "release":
         with _guard:
             grant = _grants.pop(key)
@@ -82,6 +87,10 @@ def serve(acquire: Acquire, *refusals: type[Exception]) -> None:
             _answer(acquire, request)
         except refusals:
             _say(id=request["id"], ok=False)
+        except (AssertionError, AttributeError, LookupError, NameError, TypeError):
+            # No library documents these, so no program catches them.
+            traceback.print_exc()
+            os._exit(1)
         except Exception as error:
             _say(id=request["id"], error=repr(error))
 

@@ -1,6 +1,7 @@
 """The Lock of kazoo. Arguments: the servers' hosts, and the session's time-out in milliseconds."""
 
 import sys
+from math import inf
 
 from kazoo.client import KazooClient, KazooState  # type: ignore[import-untyped]
 from kazoo.exceptions import LockTimeout  # type: ignore[import-untyped]
@@ -16,7 +17,9 @@ def on_state(state: str) -> None:
 
 def acquire(name: str, _ttl: float, wait: float) -> Grant | None:
     lock = client.Lock(f"/locks/{name}")
-    return Grant(lock.release, token=int(lock.node[-10:])) if lock.acquire(timeout=wait) else None
+    if not lock.acquire(blocking=wait > 0, timeout=None if wait in (0, inf) else wait):
+        return None
+    return Grant(lock.release, token=int(lock.node[-10:]))
 
 
 retry = KazooRetry(max_tries=-1, max_delay=1)

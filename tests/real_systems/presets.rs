@@ -12,9 +12,6 @@ fn breaks_the_same_promises(name: &str, options: &str) {
     for (world, text) in
         include_str!("presets.toml").split("\n[").skip(1).filter_map(|it| it.split_once("]\n"))
     {
-        // These adapters answer `leased`, which is a deadline that neither their libraries nor the presets have.
-        let obeys = !["redis-py", "python-redis-lock"].contains(&name);
-        let text = text.replace("workload = {", &format!("workload = {{ obeys-deadline = {obeys},"));
         project.write(
             "world.toml",
             format!(

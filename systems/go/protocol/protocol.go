@@ -2,6 +2,7 @@
 package protocol
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"os"
@@ -22,8 +23,6 @@ type Grant struct {
 	Token int64
 	// Until is the end of the lease, or zero if the library does not tell it. Extend has to update it.
 	Until time.Time
-	// Leased is true if the library neither tells the end of the lease nor renews it.
-	Leased bool
 	// Lost is closed when the library reports the loss of the lock.
 	Lost    <-chan struct{}
 	Release func() error
@@ -34,8 +33,8 @@ type Grant struct {
 	released chan struct{}
 }
 
-// Acquire takes a lock. Several owners may call it at once.
-type Acquire func(name string, ttl, wait time.Duration) (*Grant, error)
+// Acquire takes a lock. Several owners may call it at once. The context ends only if the acquire is cancelled.
+type Acquire func(ctx context.Context, name string, ttl, wait time.Duration) (*Grant, error)
 
 type holding struct {
 	Owner int    `json:"owner"`
@@ -88,22 +87,29 @@ func Say(message Message) {
 
 // Serve answers requests until the standard input ends.
 func Serve(acquire Acquire) {
+	cancels := map[int64]context.CancelFunc{}
 	for input := json.NewDecoder(os.Stdin); ; {
 		var next request
 		if input.Decode(&next) != nil {
 			return
 		}
-		go next.serve(acquire)
+		if next.Op == "cancel" {
+			cancels[next.ID]()
+			continue
+		}
+		ctx, cancel := context.WithCancel(context.Background())
+		cancels[next.ID] = cancel
+		go next.serve(ctx, acquire)
 	}
 }
 
-func (r request) serve(acquire Acquire) {
+func (r request) serve(ctx context.Context, acquire Acquire) {
 	ttl, wait := time.Duration(r.TTLMs)*time.Millisecond, time.Duration(r.WaitMs)*time.Millisecond
 	stored, _ := grants.Load(r.holding)
 	held, _ := stored.(*Grant)
 	switch r.Op {
 	case "acquire":
-		grant, err := acquire(r.Lock, ttl, wait)
+		grant, err := acquire(ctx, r.Lock, ttl, wait)
 		if err != nil {
 			r.answer(nil, err)
 			return
@@ -152,9 +158,7 @@ func (r request) answer(grant *Grant, err error) {
 		if !grant.Until.IsZero() {
 			answer["valid_ms"] = time.Until(grant.Until).Milliseconds()
 		}
-		if grant.Leased {
-			answer["leased"] = true
-		}
+
 	}
 	Say(answer)
 }

@@ -2,7 +2,7 @@
 
 import sys
 import time
-from math import ceil
+from math import ceil, inf
 
 from protocol import Grant, serve
 from redis import Redis
@@ -15,6 +15,8 @@ def acquire(name: str, ttl: float, wait: float) -> Grant | None:
     lock = Lock(server, name, expire=ceil(ttl))
 
     def enter(wait: float) -> bool:
+        if wait in (0, inf):
+            return bool(lock.acquire(blocking=wait > 0))
         # The library counts whole seconds, and rejects a time-out that is longer than the lease.
         until = time.monotonic() + wait
         while not lock.acquire(timeout=ceil(min(wait, ttl))):
@@ -24,7 +26,7 @@ def acquire(name: str, ttl: float, wait: float) -> Grant | None:
 
     if not enter(wait):
         return None
-    return Grant(lock.release, extend=lambda ttl: lock.extend(ceil(ttl)), enter=enter, leased=True)
+    return Grant(lock.release, extend=lambda ttl: lock.extend(ceil(ttl)), enter=enter)
 
 
 serve(acquire, AlreadyAcquired, NotAcquired)

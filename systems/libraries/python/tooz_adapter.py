@@ -28,7 +28,7 @@ def acquire(name: str, ttl: float, wait: float) -> Grant | None:
         # tooz documents `blocking` as a number of seconds too, but annotates it as a bool.
         return lock.acquire(blocking=wait)  # type: ignore[arg-type]
 
-    return Grant(lock.release, enter=enter) if enter(wait) else None
+    return Grant(lock.release, enter=enter, status=lock.is_still_owner) if enter(wait) else None
 
 
 serve(acquire)

@@ -37,7 +37,7 @@ func main() {
 		clients = append(clients, client)
 	}
 	current := 0
-	protocol.Serve(func(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+	protocol.Serve(func(_ context.Context, name string, ttl, wait time.Duration) (*protocol.Grant, error) {
 		grant, err := acquire(clients[current], name, ttl, wait)
 		if err != nil && !errors.Is(err, protocol.ErrRefused) {
 			// The library talks to one agent, so the client has to move on to the next.

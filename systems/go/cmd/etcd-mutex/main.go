@@ -16,14 +16,14 @@ func main() {
 	if err != nil {
 		panic(err)
 	}
-	protocol.Serve(func(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+	protocol.Serve(func(ctx context.Context, name string, ttl, wait time.Duration) (*protocol.Grant, error) {
 		session, err := concurrency.NewSession(client, concurrency.WithTTL(int(math.Ceil(ttl.Seconds()))))
 		if err != nil {
 			return nil, err
 		}
 		mutex := concurrency.NewMutex(session, "/locks/"+name)
 		lock := func(wait time.Duration) error {
-			ctx, cancel := context.WithTimeout(context.Background(), wait)
+			ctx, cancel := context.WithTimeout(ctx, wait)
 			defer cancel()
 			return protocol.RefusedIf(mutex.Lock(ctx), context.DeadlineExceeded)
 		}

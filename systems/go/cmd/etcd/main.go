@@ -131,7 +131,7 @@ func main() {
 		panic(err)
 	}
 	var current *session
-	protocol.Serve(func(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+	protocol.Serve(func(_ context.Context, name string, ttl, wait time.Duration) (*protocol.Grant, error) {
 		ctx, cancel := context.WithTimeout(context.Background(), wait)
 		defer cancel()
 		if current == nil || current.isOver() {

@@ -52,7 +52,7 @@ func newElector(name string, ttl time.Duration) (*leaderelection.LeaderElector, 
 	})
 }
 
-func acquire(name string, ttl, wait time.Duration) (_ *protocol.Grant, err error) {
+func acquire(_ context.Context, name string, ttl, wait time.Duration) (_ *protocol.Grant, err error) {
 	if electors[name] == nil {
 		if electors[name], err = newElector(name, ttl); err != nil {
 			return nil, err

@@ -34,7 +34,7 @@ func connect(ctx context.Context, ttl time.Duration) (*pgconn.PgConn, error) {
 	return pgconn.Connect(ctx, fmt.Sprintf("host=%s idle_session_timeout=%d %s", os.Args[1], ttl.Milliseconds(), options))
 }
 
-func acquire(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+func acquire(_ context.Context, name string, ttl, wait time.Duration) (*protocol.Grant, error) {
 	ctx, cancel := context.WithTimeout(context.Background(), wait+2*time.Second)
 	defer cancel()
 	until := time.Now().Add(wait)

@@ -12,8 +12,8 @@ import (
 
 func main() {
 	locks := redislock.New(redis.NewClient(&redis.Options{Addr: protocol.Addresses("6379")[0]}))
-	protocol.Serve(func(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
-		ctx, cancel := context.WithTimeout(context.Background(), wait)
+	protocol.Serve(func(ctx context.Context, name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+		ctx, cancel := context.WithTimeout(ctx, wait)
 		defer cancel()
 		options := redislock.Options{RetryStrategy: redislock.LinearBackoff(100 * time.Millisecond)}
 		lock, err := locks.Obtain(ctx, name, ttl, &options)
@@ -21,7 +21,6 @@ func main() {
 			return nil, protocol.RefusedIf(err, redislock.ErrNotObtained, context.DeadlineExceeded)
 		}
 		return &protocol.Grant{
-			Leased: true,
 			Extend: func(ttl time.Duration) error {
 				return protocol.RefusedIf(lock.Refresh(context.Background(), ttl, nil), redislock.ErrNotObtained)
 			},

@@ -53,10 +53,10 @@ func outcome(_ bool, err error) error {
 func main() {
 	pools, prefix := connect()
 	locks := redsync.New(pools...)
-	protocol.Serve(func(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+	protocol.Serve(func(ctx context.Context, name string, ttl, wait time.Duration) (*protocol.Grant, error) {
 		mutex := locks.NewMutex(prefix+name, redsync.WithExpiry(ttl), redsync.WithTries(math.MaxInt))
 		lock := func(wait time.Duration) error {
-			ctx, cancel := context.WithTimeout(context.Background(), wait)
+			ctx, cancel := context.WithTimeout(ctx, wait)
 			defer cancel()
 			return protocol.RefusedIf(mutex.LockContext(ctx), redsync.ErrFailed)
 		}

@@ -31,13 +31,13 @@ func connect(ttl time.Duration) (_ rueidislock.Locker, err error) {
 	return shared, err
 }
 
-func acquire(name string, ttl, wait time.Duration) (*protocol.Grant, error) {
+func acquire(ctx context.Context, name string, ttl, wait time.Duration) (*protocol.Grant, error) {
 	locker, err := connect(ttl)
 	if err != nil {
 		return nil, err
 	}
 	// A deadline on the context would also end the lock, so a timer ends the wait.
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(ctx)
 	timeout := time.AfterFunc(wait, cancel)
 	held, unlock, err := locker.WithContext(ctx, name)
 	if !timeout.Stop() {
