@@ -22,6 +22,14 @@ fn without_a_lock(rest: &str, at_start: &str, at_request: &str) -> TempProject {
 
 #[test]
 #[ignore = "needs tracing, python3"]
+fn a_client_that_cannot_start_shows_its_error_and_gets_no_advice_to_search_longer() {
+    let project = without_a_lock("", r"sys.exit('Error: no lease' + 9 * '\n    at frame')", "");
+    let text = unwrapped(&project.run("verify real-toy").expect(2, &[]));
+    assert!(text.contains("Error: no lease") && !text.contains("`--effort`"), "{text}");
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
 fn slow_clients_do_not_hide_that_there_is_no_lock() {
     for (at_start, at_request) in [("time.sleep(7 * number)", ""), ("", "time.sleep(7 * number * (id == 1))")]
     {

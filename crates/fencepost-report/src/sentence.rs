@@ -146,6 +146,8 @@ fn overlap_sentence(property: &str, evidence: &Evidence, roster: &Roster) -> Str
     };
     if property == property_name::EXCLUSIVE_GRANT {
         format!("`{lock}` was granted to {first} and to {second} at the same time {time}")
+    } else if *until == Some(*from) {
+        format!("{second} got `{lock}` at {began}, while {first} still thought that it held it")
     } else {
         format!("{first} and {second} both thought that they held `{lock}` {time}")
     }
@@ -272,7 +274,7 @@ pub fn finding(finding: &Finding) -> String {
 fn program_failure(failure: &ProgramFailure) -> String {
     let lines: Vec<String> = failure.last_lines.iter().map(|line| one_line(line)).collect();
     match &lines[..] {
-        [] => format!("{}. It printed nothing", one_line(&failure.what)),
+        [] => format!("{}. It logged nothing", one_line(&failure.what)),
         lines => format!("{}. Last lines: `{}`", one_line(&failure.what), lines.join("`, `")),
     }
 }

@@ -418,7 +418,9 @@ impl Programs {
             self.all.get_mut(&process).expect("the process has a program");
         let leads = *is_server && self.leader_text.as_ref().is_some_and(|text| line.contains(text));
         let line = self.commands.hide_passwords(&line);
-        if !line.trim().is_empty() {
+        // Node, Java and .NET print an error before its stack frames, which would push it out.
+        let is_frame = line.starts_with(char::is_whitespace) && line.trim_start().starts_with("at ");
+        if !line.trim().is_empty() && !is_frame {
             last_lines.push_back(line.trim().chars().take(300).collect());
             last_lines.drain(..last_lines.len().saturating_sub(LAST_LINES));
         }

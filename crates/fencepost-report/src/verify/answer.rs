@@ -201,6 +201,8 @@ impl LockAnswer {
         let untried = untried.chain(self.tolerated_damage.difference(&self.coverage.inside.faults));
         let missing = self.required.difference(&self.coverage.reached).map(|it| it.meaning().to_owned());
         let missing = Vec::from_iter(missing.chain(untried.map(|fault| format!("a tolerated `{fault}`"))));
+        // A longer search does not help if no run could start.
+        let is_blocked = self.coverage.simulated_millis == 0 && !self.doubts.is_empty();
         let own = [
             (!self.repeats)
                 .then(|| "a run did not repeat: the lock depends on something outside its plan".to_owned()),
@@ -216,9 +218,9 @@ impl LockAnswer {
                 },
             ),
             self.stopped.then(|| "the search was stopped before its end".to_owned()),
-            (!missing.is_empty() && self.partition.is_none() && self.broken.is_empty()).then(|| {
-                format!("no run reached {}; search longer with `--effort` or `--for`", list(missing))
-            }),
+            (!missing.is_empty() && !is_blocked && self.partition.is_none() && self.broken.is_empty()).then(
+                || format!("no run reached {}; search longer with `--effort` or `--for`", list(missing)),
+            ),
         ];
         let unchecked = self
             .invariants
