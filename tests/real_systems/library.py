@@ -10,6 +10,8 @@ import time
 
 host, bug = sys.argv[1:]
 PASSWORD = "open-sesame"
+MARKUP = "<b>\x1b[31m"
+TIME_OUT = None if bug == "renews-patiently" else 1
 IF_OWN = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call(%s) or 0"
 RELEASE, EXTEND = IF_OWN % "'DEL', KEYS[1]", IF_OWN % "'PEXPIRE', KEYS[1], ARGV[2]"
 if bug == "extends-any":
@@ -36,7 +38,7 @@ def redis(*words):
     try:
         stream = pool.pop()
     except IndexError:
-        stream = socket.create_connection((host.encode(), 6379), timeout=1).makefile("rw", newline="")
+        stream = socket.create_connection((host.encode(), 6379), timeout=TIME_OUT).makefile("rw", newline="")
         exchange(stream, "AUTH", PASSWORD)
     reply = exchange(stream, *words)
     (leaked if bug == "leaks-connections" else pool).append(stream)
@@ -83,7 +85,25 @@ def acquire(id, owner, key, ttl, wait):
             raise OSError(f"no lock at redis://:{PASSWORD}@{host}, with {PASSWORD}")
         time.sleep(max(0, min({"floods": 0, "sleeps": 5}.get(bug, 0.5), until - time.monotonic())))
     held[owner, key] = value
-    return {"ok": True, "leased": bug not in ("undoes-slow-grant", "no-deadline")}
+    if bug.startswith("renews"):
+        _thread.start_new_thread(renew, (owner, key, value, ttl))
+    released.discard((owner, key))
+    return {"ok": True, "leased": not bug.startswith(("undoes-slow-grant", "no-deadline", "renews"))}
+
+
+def renew(owner, key, value, ttl):
+    def is_wanted():
+        return held[owner, key] == value and (owner, key) not in released
+
+    while time.sleep(ttl / 3000) or is_wanted():
+        try:
+            if redis("EVAL", EXTEND, 1, key, value, ttl) != ":1" and is_wanted():
+                say(lost=key.removeprefix(MARKUP), owner=owner)
+                if bug != "renews-after-loss":
+                    return
+        except OSError:
+            if bug == "renews-until-error":
+                return
 
 
 def is_held(owner, key):
@@ -114,7 +134,7 @@ def answer_to(id, op, owner, key, ttl, wait):
 def serve(id, op, lock=None, owner=1, ttl_ms=0, wait_ms=math.inf):
     if op == "cancel":
         return cancelled.add(id)
-    key = f"<b>\x1b[31m{lock}"
+    key = MARKUP + lock
     try:
         say(id=id, **answer_to(id, op, owner, key, ttl_ms, wait_ms))
         while bug == "babbles" and lock == "orders":

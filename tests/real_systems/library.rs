@@ -145,7 +145,7 @@ fn a_file_can_state_a_design_or_accept_a_finding() {
     let verify = |bug, keys| library(bug, keys).run(&format!("{VERIFY} --effort 0.4 --first"));
     verify("sleeps", "poll = '5s'").expect(0, &["HELD"]);
     verify("doubles-lease", "lock-delay = 'lease'").expect(0, &["HELD"]);
-    verify("gives-up", "format = 2").expect(0, &["Left out", "format = 3"]);
+    verify("gives-up", "format = 2").expect(0, &["Left out", "format = 3", "single commands"]);
     verify("gives-up", "format = 3\naccept.short-wait = 'we retry'")
         .expect(0, &["we retry", "1 accepted finding"]);
     verify("gives-up", "format = 3\naccept.long-wait = 'wrong'").expect(1, &["long-wait did not occur"]);
@@ -183,6 +183,28 @@ fn a_holder_that_is_cut_off_has_a_name_that_covers_no_other_cause() {
     let text = verify("no-deadline").expect(1, &["two-holders/lease-ran-out", "two-holders/never-told, in"]);
     assert!(!text.contains("false-refusal"), "{text}");
     verify("undoes-slow-grant").expect(1, &["two-holders/no-fault"]);
+}
+
+#[test]
+#[ignore = "needs --long, tracing, python3, redis-server"]
+fn each_cause_has_its_name() {
+    for (bug, keys, expected) in [
+        ("renews", "", &["two-holders/told-late"][..]),
+        ("renews-patiently", "", &["two-holders/stale-grant", "two-holders/told-late"]),
+        ("renews-until-error", "", &["two-holders/never-told", "two-holders/renewal-stopped"]),
+        ("renews-after-loss", "", &["client-invents-loss/after-fault", "two-holders/told-late"]),
+        ("no-deadline", "offers = ['extend']", &["two-holders/lease-ran-out"]),
+        ("none", "tolerates = ['kill']", &["two-holders/server-crash"]),
+        ("none", "tolerates = ['jump']", &["two-holders/clock"]),
+    ] {
+        let output = library(bug, &format!("format = 3\n{keys}")).run(&format!("{VERIFY} --format json"));
+        let answer: Value = serde_json::from_str(&output.stdout).unwrap();
+        let mut names = Vec::from_iter(
+            answer["broken"].as_array().unwrap().iter().map(|it| it["cause"]["name"].as_str().unwrap()),
+        );
+        names.sort_unstable();
+        assert_eq!(names, expected, "{bug} {keys}");
+    }
 }
 
 #[test]

@@ -7,8 +7,8 @@ use crate::cause::FaultFamily;
 use crate::subject::Subject;
 use fencepost_model::property_name::{FENCING, KEEPS_SERVING, PROGRESS};
 use fencepost_model::{
-    ClientEvent, EventKind, Evidence, Fault, Finding, Instant, Offer, Outcome, Plan, ProcessId, ProcessRole,
-    ProgramFlaw, Span, TenureId, TraceEvent, Violation, WorldEvent,
+    ClientEvent, EventKind, Evidence, Fault, Finding, Instant, Offer, Outcome, OwnerId, Plan, ProcessId,
+    ProcessRole, ProgramFlaw, Span, TenureId, TraceEvent, Violation, WorldEvent,
 };
 use fencepost_sim::RunResult;
 
@@ -86,21 +86,21 @@ fn unwatched_lease_start(tenure: TenureId, end: Instant, run: &RunResult) -> Opt
         }
         _ => None,
     })?;
-    let (holder, mut replied, mut start) = (run.roster.process_of(acquire.owner), None, None);
-    for event in run.history.iter().take_while(|it| it.at <= end) {
-        match event.kind {
-            EventKind::Trace(TraceEvent::Command { target, took: Some(took), .. }) if target == holder => {
-                replied = Some(event.at - took)
-            }
-            EventKind::Client(ClientEvent::Returned {
-                tag,
-                outcome: Outcome::Granted { .. } | Outcome::Extended { .. },
-                ..
-            }) if tag.of_attempt() == acquire => start = replied,
-            _ => {}
+    let renewed = run.history.iter().rfind(|event| event.at <= end && matches!(event.kind,
+EventKind::Client(ClientEvent::Returned { tag, outcome: Outcome::Granted { .. } | Outcome::Extended { .. }, .. }) if tag.of_attempt() == acquire))?;
+    last_reply_sent(acquire.owner, renewed.at, run)
+}
+
+/// The time at which a server sent the last message that an owner's process had got by `end`.
+fn last_reply_sent(owner: OwnerId, end: Instant, run: &RunResult) -> Option<Instant> {
+    run.history.iter().rev().filter(|it| it.at <= end).find_map(|event| match event.kind {
+        EventKind::Trace(TraceEvent::Command { target, took: Some(took), .. })
+            if target == run.roster.process_of(owner) =>
+        {
+            Some(event.at - took)
         }
-    }
-    start
+        _ => None,
+    })
 }
 
 struct Strike<'a> {
@@ -178,9 +178,13 @@ fn cause_of_overlap(
     let silence = faults()
         .map(|it| it.until.since(it.from.max(recent)).min(it.silence))
         .fold(Span::ZERO, |sum, it| sum + it);
-    let is_cut_off = !has_deadline && silence >= lease.millionths(300_000);
+    let has_lost_time = !has_deadline && silence >= lease.millionths(300_000);
+    let is_cut_off = has_lost_time && faults().any(|it| it.until > got);
     let is_old = from.since(got) >= lease.millionths(WHOLE_LEASE);
+    let is_second_stale = last_reply_sent(second_owner, from, run)
+        .is_some_and(|sent| from.since(sent) >= lease.millionths(WHOLE_LEASE));
     match faults().next() {
+        _ if is_second_stale => "stale-grant",
         _ if is_cut_off && until.map_or(run.ended_at, |it| it.at).since(from) > lease.saturating_mul(3) => {
             "never-told"
         }
@@ -188,9 +192,23 @@ fn cause_of_overlap(
         _ if has(FaultFamily::Crash) || has(FaultFamily::Storage) => "server-crash",
         _ if has(FaultFamily::Clock) => "clock",
         Some(_) if is_old && !has_deadline => "renewal-stopped",
+        Some(_) if has_lost_time => "stale-grant",
         Some(_) => "late-message",
         None if is_old => "lease-ran-out",
         None if holder == run.roster.process_of(second_owner) => "one-process",
         None => "no-fault",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_covered;
+
+    #[test]
+    fn a_failure_without_a_fault_covers_only_the_same_failure_after_one() {
+        assert!(is_covered("stuck/after-fault", "stuck/no-fault"));
+        assert!(!is_covered("stuck/no-fault", "stuck/after-fault"));
+        assert!(!is_covered("client-ends/after-fault", "stuck/no-fault"));
+        assert!(!is_covered("two-holders/late-message", "two-holders/no-fault"));
     }
 }

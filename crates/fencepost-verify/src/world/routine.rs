@@ -244,7 +244,7 @@ pub(super) fn all(subject: &Subject, lease: Span) -> Vec<Routine> {
     }
     if client.can_enter() {
         all.extend(
-            [new("second-acquires", 70, 300), new("long-second-acquires", 300, 700)]
+            [new("second-acquires", 70, 300), new("long-second-acquires", 300, 700).extending(renewal)]
                 .map(|it| it.doing("nested")),
         );
     }
