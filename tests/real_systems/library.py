@@ -99,8 +99,7 @@ def renew(owner, key, value, ttl):
         try:
             if redis("EVAL", EXTEND, 1, key, value, ttl) != ":1" and is_wanted():
                 say(lost=key.removeprefix(MARKUP), owner=owner)
-                if bug != "renews-after-loss":
-                    return
+                return
         except OSError:
             if bug == "renews-until-error":
                 return

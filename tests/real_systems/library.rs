@@ -192,7 +192,6 @@ fn each_cause_has_its_name() {
         ("renews", "", &["two-holders/told-late"][..]),
         ("renews-patiently", "", &["two-holders/stale-grant", "two-holders/told-late"]),
         ("renews-until-error", "", &["two-holders/never-told", "two-holders/renewal-stopped"]),
-        ("renews-after-loss", "", &["client-invents-loss/after-fault", "two-holders/told-late"]),
         ("no-deadline", "offers = ['extend']", &["two-holders/lease-ran-out"]),
         ("none", "tolerates = ['kill']", &["two-holders/server-crash"]),
         ("none", "tolerates = ['jump']", &["two-holders/clock"]),

@@ -85,7 +85,7 @@ named! {
         KeepsSending = "keeps-sending",
         /// goes on with a cancelled acquire
         IgnoresCancel = "ignores-cancel",
-        /// reports the loss of a lock that it has released, or one loss again and again
+        /// reports the loss of a lock that it has released
         InventsLoss = "invents-loss",
     }
 }

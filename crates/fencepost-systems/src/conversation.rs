@@ -174,8 +174,8 @@ impl Conversation {
         self.last_id += 1;
         if request.call == Call::Release {
             self.held.remove(&request.of);
+            self.losses.note_release(&request.of, now);
         }
-        self.losses.note_request(&request.of, request.call, now);
         let (owner, wait) = (self.terms.has_owners.then_some(request.of.0), request.wait_until.since(now));
         // A second acquire without a time-out could wait for its own holder.
         let time_out = self

@@ -1,54 +1,38 @@
-//! Finds the loss notices of a client that stand for no loss. No owner hears these, so the checkers cannot judge them.
+//! Finds loss notices that follow a timely release. No owner hears these, so the checkers cannot judge them.
 
 use crate::protocol::OwnerAndLock;
-use fencepost_model::{Call, Mono, Span};
-use std::collections::BTreeMap;
+use fencepost_model::{Mono, Span};
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
-/// The most notices of one loss. A library may report both its doubt about a session and the session's end.
-const MAX_NOTICES: u32 = 3;
 /// The share of a lease after which a loss may be true even without a fault, in millionths.
 const SURE_SHARE: u64 = 800_000;
 
-/// A notice that stands for no loss, with its description.
-pub(crate) enum StrayLoss {
-    /// A fault may explain this one.
-    AfterRelease(String),
-    Repeated(String),
-}
-
 #[derive(Default)]
 pub(crate) struct LossNotices {
-    latest_grants: BTreeMap<OwnerAndLock, LatestGrant>,
-    pub stray: Option<StrayLoss>,
-}
-
-struct LatestGrant {
-    sure_until: Mono,
-    is_released_in_time: bool,
-    notices: u32,
+    /// The time up to which each held lock cannot have expired.
+    sure_until: BTreeMap<OwnerAndLock, Mono>,
+    released_in_time: BTreeSet<OwnerAndLock>,
+    /// The lock of the latest such notice.
+    pub stray: Option<Arc<str>>,
 }
 
 impl LossNotices {
     pub fn note_grant(&mut self, of: OwnerAndLock, now: Mono, lease: Span) {
-        let sure_until = now + lease.millionths(SURE_SHARE);
-        self.latest_grants.insert(of, LatestGrant { sure_until, is_released_in_time: false, notices: 0 });
+        self.released_in_time.remove(&of);
+        self.sure_until.insert(of, now + lease.millionths(SURE_SHARE));
     }
 
-    pub fn note_request(&mut self, of: &OwnerAndLock, call: Call, now: Mono) {
-        if let (Call::Release, Some(grant)) = (call, self.latest_grants.get_mut(of)) {
-            grant.is_released_in_time = now < grant.sure_until && grant.notices == 0;
+    pub fn note_release(&mut self, of: &OwnerAndLock, now: Mono) {
+        if self.sure_until.remove(of).is_some_and(|until| now < until) {
+            self.released_in_time.insert(of.clone());
         }
     }
 
     pub fn note_loss(&mut self, of: &OwnerAndLock) {
-        let (Some(grant), lock) = (self.latest_grants.get_mut(of), &of.1) else { return };
-        grant.notices += 1;
-        if grant.is_released_in_time {
-            let what = format!("said that `{lock}` was lost, although its owner had released it in time");
-            self.stray = Some(StrayLoss::AfterRelease(what));
-        } else if grant.notices > MAX_NOTICES {
-            self.stray =
-                Some(StrayLoss::Repeated(format!("reported one loss of `{lock}` {} times", grant.notices)));
+        self.sure_until.remove(of);
+        if self.released_in_time.contains(of) {
+            self.stray = Some(of.1.clone());
         }
     }
 }
@@ -57,23 +41,14 @@ impl LossNotices {
 mod tests {
     use super::*;
 
-    fn stray_after(released_at: Option<u64>, count: u32) -> Option<StrayLoss> {
-        let (mut notices, of) = (LossNotices::default(), (1, "orders".into()));
-        notices.note_grant(of.clone(), Mono(0), Span(100));
-        released_at.into_iter().for_each(|at| notices.note_request(&of, Call::Release, Mono(at)));
-        (0..count).for_each(|_| notices.note_loss(&of));
-        notices.stray
-    }
-
     #[test]
     fn only_a_late_release_may_be_followed_by_a_loss() {
-        assert!(matches!(stray_after(Some(50), 1), Some(StrayLoss::AfterRelease(_))));
-        assert!(stray_after(Some(100), 1).is_none());
-    }
-
-    #[test]
-    fn a_loss_may_be_reported_only_a_few_times() {
-        assert!(stray_after(None, 3).is_none());
-        assert!(matches!(stray_after(None, 4), Some(StrayLoss::Repeated(_))));
+        for (released_at, is_stray) in [(50, true), (100, false)] {
+            let (mut notices, of) = (LossNotices::default(), (1, "orders".into()));
+            notices.note_grant(of.clone(), Mono(0), Span(100));
+            notices.note_release(&of, Mono(released_at));
+            notices.note_loss(&of);
+            assert_eq!(notices.stray.is_some(), is_stray);
+        }
     }
 }

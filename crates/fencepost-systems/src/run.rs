@@ -42,8 +42,8 @@ pub(crate) struct Run {
     pub patience: Span,
     /// The time within which a cancelled acquire has to end.
     pub cancel_time: Span,
-    /// The number of planned faults that disturb machines or the network.
-    pub disturbances: usize,
+    /// Whether the plan has a fault beyond ordinary use.
+    pub plans_faults: bool,
     /// Whether a program has failed, so that the run ends at this instant.
     pub has_stopped: bool,
     /// Whether the workload wanted to extend a lock that has a deadline.
@@ -110,7 +110,7 @@ impl Run {
             patience: plan.progress_bound + settings.span(TTL),
             cancel_time: system.client.hand_over(settings.span(TTL), plan.data_servers().count())
                 + plan.network.latency.max().saturating_mul(MESSAGES_TO_CANCEL),
-            disturbances: plan.faults.iter().filter(|it| !it.what.is_ordinary_use()).count(),
+            plans_faults: plan.faults.iter().any(|it| !it.what.is_ordinary_use()),
             has_stopped: false,
             needs_renewal: false,
             has_renewed: false,

@@ -1,7 +1,6 @@
 //! Hands a client its requests, and reports one that is stuck or sends too much.
 
 use super::Turn;
-use crate::notices::StrayLoss;
 use crate::programs::Stop;
 use crate::protocol;
 use crate::traffic::{MAX_CONNECTIONS, Traffic};
@@ -104,7 +103,7 @@ impl Turn<'_, '_> {
     }
 
     fn is_undisturbed(&self) -> bool {
-        self.run.disturbances == 0 || !self.world.has_had_fault()
+        !self.run.plans_faults || !self.world.has_had_fault()
     }
 
     /// Reports a flaw after which the run can go on.
@@ -123,12 +122,11 @@ impl Turn<'_, '_> {
         let heard = self.run.conversation(process).hear(line, self.world.mono());
         heard.map_err(|why| self.run.programs.nonsense(process, line, &why))?;
         self.run.note_contest(process);
-        match self.run.conversation(process).losses.stray.take() {
-            Some(StrayLoss::AfterRelease(_)) if !self.is_undisturbed() => {}
-            Some(StrayLoss::AfterRelease(what) | StrayLoss::Repeated(what)) => {
-                self.report_once(ProgramFlaw::InventsLoss, &what)
-            }
-            None => {}
+        if let Some(lock) =
+            self.run.conversation(process).losses.stray.take().filter(|_| self.is_undisturbed())
+        {
+            let what = format!("said that `{lock}` was lost, although its owner had released it in time");
+            self.report_once(ProgramFlaw::InventsLoss, &what);
         }
         self.count_line()
     }

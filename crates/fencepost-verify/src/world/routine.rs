@@ -193,11 +193,6 @@ pub(super) fn all(subject: &Subject, lease: Span) -> Vec<Routine> {
             .waiting(Span::from_secs(1)),
         both,
         new("server-down", 60, 300).waiting(of_lease(50)).struck(10, downtime, Span::ZERO),
-        new("work-after-a-loss", 500, 300).doing(STATUS_CALLS).waiting(of_lease(200) + expiry).struck(
-            10,
-            cut(TargetSpec::Holder),
-            expiry,
-        ),
     ];
     if client.offers(Offer::NonBlocking) {
         let crowd = Routine { clients: 4, ..rush.named("many-tries") };
@@ -220,8 +215,13 @@ pub(super) fn all(subject: &Subject, lease: Span) -> Vec<Routine> {
         ]);
     }
     if client.offers(Offer::Status) {
+        let lost = new("status-after-a-loss", 500, 300).waiting(of_lease(200) + expiry).struck(
+            10,
+            cut(TargetSpec::Holder),
+            expiry,
+        );
         all.extend(
-            [short.named("status-calls"), new("late-status-calls", 400, 450)]
+            [short.named("status-calls"), new("late-status-calls", 400, 450), lost]
                 .map(|it| it.doing(STATUS_CALLS)),
         );
     }
