@@ -38,7 +38,7 @@ fn an_aborted_try_leaves_nothing_behind() {
         for signal in SIGNALS[round / PROGRAMS.len() % SIGNALS.len()] {
             let sent = Command::new("sh").args(["-c", &format!("kill -{signal} {}", aborted.id())]).status();
             assert!(sent.is_ok());
-            sleep_millis(20);
+            sleep_millis(200);
         }
         aborted.wait().expect("the child process can be waited for");
         // Poll until no process of the aborted run is left, because the kernel needs a moment to end them.

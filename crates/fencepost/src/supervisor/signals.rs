@@ -3,12 +3,14 @@
 use std::ffi::c_int;
 use std::process::ExitStatus;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 const SIGTERM: c_int = 15;
 const CHECK_INTERVAL: Duration = Duration::from_millis(50);
 /// SIGTERMs within this time count as one, because `timeout` sends one to the process and one to its group.
 const SAME_REQUEST: Duration = Duration::from_secs(2);
+/// The same for SIGINT. A person who presses Ctrl-C twice takes longer.
+const SAME_CTRL_C: Duration = Duration::from_millis(100);
 
 static IS_TERMINATED: AtomicBool = AtomicBool::new(false);
 
@@ -23,7 +25,13 @@ extern "C" fn note_termination(_: c_int) {
 /// Calls `handler` on another thread for each request to stop. Fails if the program has a handler already.
 #[expect(clippy::disallowed_methods, reason = "signals arrive in wall time, outside simulated runs")]
 pub(super) fn on_stop_request(handler: impl Fn() + Clone + Send + 'static) -> Result<(), ctrlc::Error> {
-    ctrlc::set_handler(handler.clone())?;
+    let (on_ctrl_c, mut last) = (handler.clone(), None::<Instant>);
+    ctrlc::set_handler(move || {
+        if last.is_none_or(|at| at.elapsed() > SAME_CTRL_C) {
+            on_ctrl_c();
+            last = Some(Instant::now());
+        }
+    })?;
     let listen = move || loop {
         std::thread::sleep(CHECK_INTERVAL);
         if IS_TERMINATED.load(Ordering::Relaxed) {
