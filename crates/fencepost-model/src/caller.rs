@@ -40,7 +40,6 @@ named! {
 named! {
     /// A use of a library beside acquire and release. Each comment is printed.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-    #[non_exhaustive]
     pub enum Offer {
         /// several owners in one process
         Owners = "owners",
