@@ -3,7 +3,7 @@
 use std::ffi::c_int;
 use std::process::ExitStatus;
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 const SIGTERM: c_int = 15;
 const CHECK_INTERVAL: Duration = Duration::from_millis(50);
@@ -23,13 +23,17 @@ extern "C" fn note_termination(_: c_int) {
 }
 
 /// Calls `handler` on another thread for each request to stop. Fails if the program has a handler already.
-#[expect(clippy::disallowed_methods, reason = "signals arrive in wall time, outside simulated runs")]
+#[expect(
+    clippy::disallowed_methods,
+    clippy::disallowed_types,
+    reason = "signals arrive in wall time, outside simulated runs"
+)]
 pub(super) fn on_stop_request(handler: impl Fn() + Clone + Send + 'static) -> Result<(), ctrlc::Error> {
-    let (on_ctrl_c, mut last) = (handler.clone(), None::<Instant>);
+    let (on_ctrl_c, mut last) = (handler.clone(), None::<std::time::Instant>);
     ctrlc::set_handler(move || {
         if last.is_none_or(|at| at.elapsed() > SAME_CTRL_C) {
             on_ctrl_c();
-            last = Some(Instant::now());
+            last = Some(std::time::Instant::now());
         }
     })?;
     let listen = move || loop {
