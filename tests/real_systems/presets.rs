@@ -12,16 +12,22 @@ fn breaks_the_same_promises(name: &str, options: &str) {
     for (world, text) in
         include_str!("presets.toml").split("\n[").skip(1).filter_map(|it| it.split_once("]\n"))
     {
-        project.write(
+        let compare = |seeds: u32| {
+            project.write(
             "world.toml",
             format!(
-                "format = 3\ntitle = 'A world'\nseeds = 3\nlength = '30s'\nclients.count = 2\n{text}\n\
+                "format = 3\ntitle = 'A world'\nseeds = {seeds}\nlength = '30s'\nclients.count = 2\n{text}\n\
                  [variant.preset]\nlock = {{ preset = '{name}', {options} }}\n[variant.library]\nlock = 'real-{name}'"
             ),
         );
-        let output = project
-            .run(&format!("run world.toml --format json --lock preset,{ROOT}/systems/libraries/{name}.toml"));
-        let [preset, library] = ["preset", "library"].map(|variant| broken(&output.stdout, variant));
+            let output = project.run(&format!(
+                "run world.toml --format json --lock preset,{ROOT}/systems/libraries/{name}.toml"
+            ));
+            ["preset", "library"].map(|variant| broken(&output.stdout, variant))
+        };
+        // Their dice differ, so a rare violation may show in only one of them at first.
+        let agreed = [3, 30].into_iter().map(compare).find(|[preset, library]| preset == library);
+        let [preset, library] = agreed.unwrap_or_else(|| compare(300));
         broken_worlds += usize::from(!library.is_empty());
         differences
             .extend((preset != library).then(|| format!("{world}: preset {preset:?}, library {library:?}")));
