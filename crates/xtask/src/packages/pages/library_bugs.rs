@@ -88,7 +88,7 @@ const LIBRARY_BUGS: &[LibraryBug] = &[
         library: "kazoo",
         cause: "A waiter that gives up ignores a lost connection while it deletes its node. The node \
             then blocks the lock for as long as the session lives. We found this in the source; `verify` \
-            missed it in 5 minutes.",
+            finds it in a world that is adapted to it.",
         documented: "The documentation of `Lock` does not mention this. It is reported in \
             https://github.com/python-zk/kazoo/issues/732.",
         way_round: "After a failed acquire, use `client.retry` to delete the nodes that begin with the \
@@ -122,8 +122,8 @@ const LIBRARY_BUGS: &[LibraryBug] = &[
 
 pub fn section() -> Markup {
     html! {
-        section {
-            h2 { "Confirmed bugs in the lock libraries that " code { "verify" } " tested" }
+        section id="libraries" {
+            h2 { (LIBRARY_BUGS.len()) " confirmed bugs in the lock libraries that " code { "verify" } " tested" }
             p {
                 "Each command shows the bug and the way round on a server of its own. It needs Redis, etcd "
                 "or ZooKeeper installed. Two entries are by design, and are listed because they give two "

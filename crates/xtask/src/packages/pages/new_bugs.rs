@@ -47,7 +47,8 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
     let body = html! {
         p {
             "We ran " code { "fencepost try" } " on current releases of " (packages(rows)) ", each with a small program of ours. "
-            "A finding counts as a bug only if a second program shows it without fencepost, in real time."
+            "A finding counts as a bug only if a second program shows it without fencepost, in real time. "
+            a href="#libraries" { u { "The bugs of lock libraries" } } ", which " code { "verify" } " tested, are counted apart."
         }
         (cards(&[
             (count(bugs.len(), "confirmed bug"), format!("fencepost reported {found} of them. For {unreported}, we found no earlier report")),
