@@ -77,9 +77,9 @@ def acquire(id, owner, key, ttl, wait):
     while not try_once(key, value, ttl):
         if id in cancelled and bug != "ignores-cancel":
             return {"ok": False}
-        if time.monotonic() >= until and bug == "leaves-in-two-steps" and redis("SETNX", "leaving", 1) == ":1":
-            redis("DEL", "leaving")
         if time.monotonic() >= until:
+            if bug == "leaves-in-two-steps" and redis("SETNX", "leaving", 1) == ":1":
+                redis("DEL", "leaving")
             return {"error": "timed out"} if bug == "fails-at-time-out" else {"ok": False}
         if bug == "fails-when-held":
             raise OSError(f"no lock at redis://:{PASSWORD}@{host}, with {PASSWORD}")
