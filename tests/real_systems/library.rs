@@ -37,7 +37,8 @@ fn each_is_found(offers: &str, cases: &[(&str, &str)]) {
 #[test]
 #[ignore = "needs tracing, python3, redis-server"]
 fn a_sound_library_passes_with_all_that_it_offers() {
-    let output = library("none", "format = 3\noffers = ['owners', 'extend', 'reentry', 'non-blocking', 'blocking', 'cancel', 'status']").run(VERIFY);
+    let offers = "'owners', 'extend', 'reentry', 'non-blocking', 'blocking', 'cancel', 'status'";
+    let output = library("none", &format!("format = 3\noffers = [{offers}]")).run(VERIFY);
     assert!(!output.stdout.contains("Left out"), "{}", output.stdout);
     output.expect(0, &["HELD", "available", "lease-expires", "truthful", "keeps-renewing", "message"]);
 }

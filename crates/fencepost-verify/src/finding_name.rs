@@ -86,8 +86,10 @@ fn unwatched_lease_start(tenure: TenureId, end: Instant, run: &RunResult) -> Opt
         }
         _ => None,
     })?;
-    let renewed = run.history.iter().rfind(|event| event.at <= end && matches!(event.kind,
-EventKind::Client(ClientEvent::Returned { tag, outcome: Outcome::Granted { .. } | Outcome::Extended { .. }, .. }) if tag.of_attempt() == acquire))?;
+    let renewed = run.history.iter().filter(|it| it.at <= end).rfind(|event| {
+        let EventKind::Client(ClientEvent::Returned { tag, outcome, .. }) = event.kind else { return false };
+        tag.of_attempt() == acquire && matches!(outcome, Outcome::Granted { .. } | Outcome::Extended { .. })
+    })?;
     last_reply_sent(acquire.owner, renewed.at, run)
 }
 
