@@ -32,6 +32,10 @@ mod api_db900f8;
 #[allow(deprecated, unused_imports, reason = "it only names things")]
 #[path = "e31ba632/api.rs"]
 mod api_e31ba632;
+#[rustfmt::skip]
+#[allow(deprecated, unused_imports, reason = "it only names things")]
+#[path = "f9526dda/api.rs"]
+mod api_f9526dda;
 
 use crate::support::TempProject;
 use release::Release;
