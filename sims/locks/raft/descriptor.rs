@@ -8,14 +8,11 @@ use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Serv
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "raft",
-    about: "a lock on a replicated log (Raft), as in etcd, Consul or Hazelcast: a majority agrees on each change",
+    about: "a lock on a replicated log (Raft), as in etcd or Consul: a majority agrees on each change",
     not_modelled: "changes of membership, transfer of leadership, reads from followers",
     libraries: |settings| match RaftSettings::of(settings).lease_entries() {
         Some(_) => &[],
-        None => &[
-            "`Mutex` of etcd (its revision is the token)",
-            "`FencedLock` of Hazelcast (not open source since 5.5)",
-        ],
+        None => &["`Mutex` of etcd (its revision is the token)"],
     },
     features,
     settings: RaftSettings::SPECS,

@@ -41,7 +41,10 @@ pub fn story_command(loaded: &LoadedRun) -> String {
 /// The one word of the short grid that needs a key; `None` if no lock is fenced.
 pub(super) fn key(table: &GridTable) -> Option<&'static str> {
     let is_fenced = table.locks.iter().any(|lock| Gate::of(&lock.head.gate).is_some_and(Gate::needs_tokens));
-    is_fenced.then_some("Fenced: two can still hold the lock, but the database refuses the older token.")
+    is_fenced.then_some(
+        "Fenced: two can still hold the lock, but the database refuses the older token. \
+         Reads have to store the token too, or updates are still lost.",
+    )
 }
 
 /// The lock to use and its products, each after its purpose. Empty unless several locks are compared.
