@@ -57,6 +57,7 @@ mod setting;
 pub mod shell;
 mod site;
 mod stop;
+mod tcp;
 mod time;
 mod unused;
 mod use_case;
@@ -101,6 +102,8 @@ pub use service_level::{AfterOutage, ServiceLevel};
 pub use setting::{SettingKind, SettingSpec, SettingValue, Settings};
 pub use site::Site;
 pub use stop::StopFlag;
+#[doc(hidden)]
+pub use tcp::TcpSchedule;
 pub use time::{Instant, Mono, Span, Wall};
 pub use unused::{UnusedSettings, UnusedValue};
 pub use use_case::{DamageWording, UseCase};
