@@ -51,6 +51,16 @@ impl Check {
         self.run.split(' ').map(|word| if word == "{fencepost}" { BINARY } else { word })
     }
 
+    /// A flag that makes a search try other runs; `None` for other commands. A search shows only the faults and
+    /// assumptions of the first runs that break something, so one output may lack a kind.
+    fn flag_for_other_runs(&self, number: u32) -> Option<[String; 2]> {
+        match self.run.split(' ').next().filter(|_| self.writes.is_none())? {
+            "explore" => Some(["--from".to_owned(), number.to_string()]),
+            "verify" => Some(["--lease".to_owned(), format!("{number}s")]),
+            _ => None,
+        }
+    }
+
     fn breaks(&self, release: &Release) -> Vec<Break> {
         let project = release.project();
         self.copy.iter().for_each(|(source, target)| project.write(target, project.read(source)));
@@ -78,13 +88,11 @@ impl Check {
             return vec![Break::new(&self.run, "the output does not begin with its format number")];
         }
         let released = release.read(&format!("json/{file}"));
-        // A search shows only the faults of the first runs that break something, so one output may lack a kind.
-        for seed in (1..16).filter(|_| self.run.starts_with("explore ") && self.writes.is_none()) {
+        for other_runs in (1..16).filter_map(|number| self.flag_for_other_runs(number)) {
             if fields::lost(&released, &json).is_empty() {
                 break;
             }
-            let later = ["--from".to_owned(), seed.to_string()];
-            json += &CommandOutput::of(project.command("").args(self.arguments()).args(later)).stdout;
+            json += &CommandOutput::of(project.command("").args(self.arguments()).args(other_runs)).stdout;
         }
         let lost = fields::lost(&released, &json);
         lost.into_iter().map(|(path, message)| Break::new(format!("{file} {path}"), message)).collect()
