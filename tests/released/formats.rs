@@ -18,6 +18,16 @@ fn stored_stories_keep_their_steps() {
     }
 }
 
+/// Builds with different formats may give different runs for one seed.
+#[test]
+fn parts_of_different_formats_are_not_merged() {
+    let (project, file) = (Release { name: "93d2a312" }.project(), "parts/part-2/run.json");
+    let mut head: Value = serde_json::from_str(&project.read(file)).unwrap();
+    head["format"] = 6.into();
+    project.write(file, head.to_string());
+    project.run("merge parts/part-1 parts/part-2 --out merged").expect(254, &["come from different builds"]);
+}
+
 #[test]
 fn a_log_of_try_is_judged_again() {
     let log = Release { name: "93d2a312" }.project().read("try-log.json");

@@ -89,8 +89,8 @@ fn a_request_arrives_after_the_partition_has_healed() {
     let run = asks_at_99_5_ms("500ms").fault("at = '100ms'\npartition = { who = 'c1', hold = '1s' }").run();
     assert_eq!(
         run.lines(CLIENT_AND_STORE)[2..],
-        // The request is sent at 99.5 ms, and retransmitted 200, 600 and 1400 ms later.
-        ["599ms 500us c1: two unknown", "1s 500ms 500us store: heard two", "1s 500ms 500us store: lost c1",]
+        // The request is sent at 99.5 ms, and retransmitted 200, 400, 800 and 1600 ms later.
+        ["599ms 500us c1: two unknown", "1s 700ms 500us store: heard two", "1s 700ms 500us store: lost c1",]
     );
 }
 
@@ -108,11 +108,11 @@ fn a_server_learns_which_connection_is_gone() {
 
 /// A partition delays only messages on the links and in the directions that it cuts. The directions `to` and
 /// `from` refer to the partitioned process. Here a blocked message arrives with its retransmission after
-/// 1400 ms.
+/// 1600 ms.
 #[test]
 fn a_partition_delays_only_the_messages_that_it_blocks() {
-    let request_blocked = ["1s 500ms 500us store: heard two", "1s 501ms 500us c1: answered two"];
-    let reply_blocked = ["100ms 500us store: heard two", "1s 501ms 500us c1: answered two"];
+    let request_blocked = ["1s 700ms 500us store: heard two", "1s 701ms 500us c1: answered two"];
+    let reply_blocked = ["100ms 500us store: heard two", "1s 701ms 500us c1: answered two"];
     let unaffected = ["100ms 500us store: heard two", "101ms 500us c1: answered two"];
     for (partition, expected) in [
         ("who = 'c1'", request_blocked),

@@ -165,11 +165,12 @@ impl Cluster {
         let all = || self.everybody().into_iter().flat_map(|to| (0..servers).map(move |from| (from, to)));
         let among_servers: Pairs =
             all().filter(|&(from, to)| to < servers && from != to && !is_apart(from, to)).collect();
+        // A stream stops without its acknowledgements.
+        let links: Pairs = among_servers.iter().copied().filter(|&(from, to)| !is_apart(to, from)).collect();
         // An answer needs a request, and so both directions.
         let answers: Pairs =
             all().filter(|&(from, to)| to >= servers && !is_apart(from, to) && !is_apart(to, from)).collect();
-        for (kind, expected) in [("link", &among_servers), ("datagram", &among_servers), ("reply", &answers)]
-        {
+        for (kind, expected) in [("link", &links), ("datagram", &among_servers), ("reply", &answers)] {
             let arrived = run.select_events(|event| match event {
                 EventKind::Trace(TraceEvent::Delivered { source, target, label, .. })
                     if label.ends_with(kind) =>

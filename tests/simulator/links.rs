@@ -9,7 +9,7 @@ const SERVERS: &[&str] = &["a: linked", "a: hears", "a: unlinked", "b:"];
 
 /// Builds a run with one client, which sends each command so that it reaches server `a` at the given time in
 /// milliseconds.
-fn send_commands(words: &'static [(u64, &'static str)]) -> ScriptedRun {
+pub(super) fn send_commands(words: &'static [(u64, &'static str)]) -> ScriptedRun {
     ScriptedRun::with(TestSystem::ServerPair, "").client("c1", async move |me| {
         let begin = me.env().mono();
         for (at, word) in words {
@@ -92,8 +92,8 @@ fn messages_arrive_in_order_after_a_partition() {
         send_commands(&[(10, "open"), (150, "one"), (160, "two"), (1_200, "three")]).fault(PARTITION).run();
     assert_eq!(
         run.lines(SERVERS)[2..],
-        // The first message is sent at 150 ms, and retransmitted 200, 600 and 1400 ms later.
-        ["1s 551ms b: hears one", "1s 561ms b: hears two", "1s 561ms b: hears three"]
+        // The first message is sent at 150 ms, and retransmitted 200, 400, 800 and 1600 ms later.
+        ["1s 751ms b: hears one", "1s 751ms b: hears two", "1s 751ms b: hears three"]
     );
 }
 
@@ -111,12 +111,12 @@ fn a_partition_that_outlasts_all_retransmissions_breaks_the_link() {
 /// If one server has timed out a link, its peer finds out through a reset when it next sends.
 #[test]
 fn the_other_end_notices_a_broken_link_when_it_sends() {
-    let run = send_commands(&[(10, "open"), (50, "echo back"), (1_000, "lost")])
+    let run = send_commands(&[(10, "open"), (50, "echo back"), (800, "lost")])
         .set("network.give-up = '2s'")
         // The partition blocks `b`'s reply for so long that `b` gives up on the link.
         .fault("at = '51ms 500us'\npartition = { who = 'a', from = 'b', hold = '2500ms' }")
         .run();
-    // Server `a` sends at 1 s. Its first retransmission after the partition, at 4 s, is answered with a
+    // Server `a` sends at 0.8 s. Its first retransmission after the partition, at 4 s, is answered with a
     // reset.
     assert_eq!(
         run.lines(SERVERS)[2..],
@@ -159,8 +159,8 @@ fn a_power_cut_closes_no_link() {
     let silent = send_commands(&[(10, "open"), (150, "close")]).fault(cut).run();
     assert_eq!(silent.lines(SERVERS)[2..], Vec::<String>::new());
     let writes = send_commands(&[(10, "open"), (150, "lost")]).fault(cut).run();
-    // The message is retransmitted after 1400 ms, and the restarted server answers with a reset.
-    assert_eq!(writes.lines(SERVERS)[2..], ["1s 552ms a: unlinked"]);
+    // The message is retransmitted after 1600 ms, and the restarted server answers with a reset.
+    assert_eq!(writes.lines(SERVERS)[2..], ["1s 752ms a: unlinked"]);
     let gives_up =
         send_commands(&[(10, "open"), (150, "lost")]).set("network.give-up = '500ms'").fault(cut).run();
     assert_eq!(gives_up.lines(SERVERS)[2..], ["650ms a: unlinked"]);
@@ -177,12 +177,12 @@ fn a_machine_that_lost_power_retransmits_nothing() {
             .run()
     };
     let killed = run("kill = { who = 'a' }");
-    assert_eq!(killed.lines(SERVERS)[2..], ["1s 551ms b: hears kept back", "1s 601ms b: unlinked"]);
+    assert_eq!(killed.lines(SERVERS)[2..], ["1s 751ms b: hears kept back", "1s 751ms b: unlinked"]);
     let unpowered = run("power-cut = { who = 'a', restart-after = '100ms' }");
     assert_eq!(unpowered.lines(SERVERS)[2..], Vec::<String>::new());
 }
 
-/// The partition ends at 1.1 s, and the next retransmission is due at 1.55 s.
+/// The partition ends at 1.1 s, and the next retransmission is due at 1.75 s.
 #[test]
 fn a_power_cut_before_the_next_retransmission_loses_the_rest_of_the_stream() {
     let heard = |cut_at: &str| {
@@ -193,7 +193,7 @@ fn a_power_cut_before_the_next_retransmission_loses_the_rest_of_the_stream() {
         words(&run, "b: hears")
     };
     assert_eq!(heard("1300ms"), Vec::<String>::new());
-    assert_eq!(heard("1600ms"), ["blocked", "behind"]);
+    assert_eq!(heard("1800ms"), ["blocked", "behind"]);
 }
 
 #[test]

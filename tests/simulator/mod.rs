@@ -11,5 +11,6 @@ mod faults;
 mod links;
 mod provider;
 mod restarts;
+mod retransmission;
 mod targets;
 mod transactions;

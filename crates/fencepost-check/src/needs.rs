@@ -3,7 +3,9 @@
 use fencepost_model::property_name::{
     AVAILABLE, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, PROGRESS, USABLE_LEASE,
 };
-use fencepost_model::{Assumption, Bound, Claim, Descriptor, Plan, ProcessId, Quantity, SettingValue, Span};
+use fencepost_model::{
+    Assumption, Bound, Claim, Descriptor, Plan, ProcessId, Quantity, SettingValue, Span, TcpSchedule,
+};
 
 /// The settings after which a client gives up on one request.
 const REQUEST_TIMEOUTS: [&str; 2] = ["node-timeout", "command-timeout"];
@@ -32,10 +34,9 @@ pub struct Needs {
     pub(crate) request_time: Span,
     /// Whether all time-outs are long enough, except perhaps those that only an acquire has.
     pub(crate) renewals_fit: bool,
-    /// The first retransmission time-out of any stream.
-    pub(crate) retransmit: Span,
-    /// The first retransmission time-out of the streams to the replicas; `None` if a grant waits for no such stream.
-    pub(crate) replication_retry: Option<Span>,
+    pub(crate) tcp: TcpSchedule,
+    /// Whether a grant waits for the streams to the replicas.
+    pub(crate) awaits_replicas: bool,
 }
 
 impl Needs {
@@ -76,8 +77,8 @@ impl Needs {
             shortest_timeout: tightest,
             request_time: tightest.map_or(request, |(name, _)| needed(name)),
             renewals_fit,
-            retransmit: plan.network.retransmit,
-            replication_retry: (awaited_replicas(plan) > 0).then_some(plan.network.retransmit),
+            tcp: plan.tcp_schedule(),
+            awaits_replicas: awaited_replicas(plan) > 0,
         }
     }
 

@@ -113,7 +113,7 @@ pub struct ToleranceContext<'a> {
     pub context: ClaimContext<'a>,
     /// The longest time that a message and its answer take together.
     pub round_trip: Span,
-    /// The first retransmission time-out of a stream. It doubles with every attempt.
+    /// The time until a stream first retransmits a message. Further attempts come after 2, 4, 8 … times as long.
     pub retransmit: Span,
 }
 

@@ -1,14 +1,14 @@
 //! Plans. A plan describes one concrete run, with every drawn value and every fault written out.
 //! Plans are data: they are printed, stored, edited and run again.
 
-use crate::{Cause, Commit, Distribution, DrawKey, Gate, PlannedFault, Settings, Span, UseCase};
+use crate::{Cause, Commit, Distribution, DrawKey, Gate, PlannedFault, Settings, Span, TcpSchedule, UseCase};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The version of the serialised form of [`Plan`]. Format 1 has no groups of targets, shapes or `flap`, and only a
 /// new client asks for the lock after its faults. Up to format 2, disks and TCP are kinder to programs, and no fault
-/// waits for an election.
-pub const PLAN_FORMAT: u32 = 3;
+/// waits for an election. Up to format 3, TCP does not retransmit as Linux does.
+pub const PLAN_FORMAT: u32 = 4;
 
 /// The name of a run: `scenario/variant@seed`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -102,7 +102,7 @@ pub struct DiskPlan {
 pub struct NetworkPlan {
     /// The one-way latency of a message.
     pub latency: Distribution,
-    /// The first retransmission time-out of a stream. It doubles with every attempt (RFC 6298).
+    /// The time until a stream first retransmits a message. Further attempts come after 2, 4, 8 … times as long.
     pub retransmit: Span,
     /// The time after which a stream stops retransmitting and its connection breaks.
     pub give_up: Span,
@@ -212,6 +212,25 @@ impl Plan {
     /// Whether file calls take time, a power cut may undo any unsynced change, and TCP splits and joins messages.
     pub const fn has_harsh_io(&self) -> bool {
         self.format > 2
+    }
+
+    /// Whether TCP retransmits as Linux does: on its schedule, with one timer for each direction of a connection,
+    /// and only for a while after the socket was closed.
+    #[doc(hidden)]
+    pub const fn has_linux_tcp(&self) -> bool {
+        self.format > 3
+    }
+
+    #[doc(hidden)]
+    pub const fn tcp_schedule(&self) -> TcpSchedule {
+        TcpSchedule { first: self.network.retransmit, is_like_linux: self.has_linux_tcp() }
+    }
+
+    /// The times from the first sending of a message to each of its retransmissions. The sequence has no end: it
+    /// goes on past `give-up`.
+    #[doc(hidden)]
+    pub fn retransmissions(&self) -> impl Iterator<Item = Span> + use<> {
+        self.tcp_schedule().retransmissions()
     }
 
     /// The indices of the servers that keep the lock's data: those with the role of the first, and replicas.

@@ -42,6 +42,11 @@ pub(crate) struct Packet {
 }
 
 impl Packet {
+    /// Whether this message opens its connection, or answers the one that does.
+    pub fn is_handshake(&self) -> bool {
+        self.position == 0
+    }
+
     #[inline]
     pub fn cause(&self) -> MessageCause {
         self.exchange.as_ref().map(|exchange| exchange.cause).unwrap_or_default()

@@ -24,7 +24,7 @@ pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,
         server: |plan, _| {
-            Box::new(FileServer::new(FileSettings::of_plan(plan).file_system(plan.network.retransmit)))
+            Box::new(FileServer::new(FileSettings::of_plan(plan).file_system(plan.tcp_schedule())))
         },
         lock: |client| {
             let settings = FileSettings::of_plan(&client.plan);

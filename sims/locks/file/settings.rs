@@ -4,7 +4,7 @@ use super::FileDefect;
 use crate::data_sheet::declare::{LEASE, TIMEOUT};
 use crate::data_sheet::unused::Unused;
 use crate::stores::files::{FileSystemRules, Mount};
-use fencepost_model::{Settings, Span, UnusedValue};
+use fencepost_model::{Settings, Span, TcpSchedule, UnusedValue};
 
 words! {
     /// How a process takes the lock.
@@ -51,8 +51,8 @@ impl FileSettings {
         }
     }
 
-    pub(super) fn file_system(&self, retransmit: Span) -> FileSystemRules {
-        FileSystemRules { mount: self.mount, lease: self.ttl, close_after: self.close_after, retransmit }
+    pub(super) fn file_system(&self, tcp: TcpSchedule) -> FileSystemRules {
+        FileSystemRules { mount: self.mount, lease: self.ttl, close_after: self.close_after, tcp }
     }
 
     /// The shortest and the longest pause between two attempts.

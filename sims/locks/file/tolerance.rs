@@ -5,7 +5,7 @@ use super::settings::FileMethod;
 use crate::shared::lease::transmissions;
 use crate::stores::files::RESEND_AFTER;
 use fencepost_model::ToleratedAmount::{self, Everything, Nothing, UpTo};
-use fencepost_model::{Gate, Hazard, Quantity, Span, Tolerance, ToleranceContext};
+use fencepost_model::{Gate, Hazard, Quantity, Span, TcpSchedule, Tolerance, ToleranceContext};
 
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = FileSettings::of(inputs.context.settings);
@@ -38,7 +38,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
 }
 
 fn last_renewal(settings: &FileSettings, inputs: &ToleranceContext<'_>) -> (ToleratedAmount, String) {
-    let (ttl, renewal) = (settings.ttl, settings.file_system(inputs.retransmit).renewal());
+    let tcp = TcpSchedule::like_linux(inputs.retransmit);
+    let (ttl, renewal) = (settings.ttl, settings.file_system(tcp).renewal());
     let in_time =
         transmissions(inputs.retransmit).take_while(|after| renewal + *after + inputs.round_trip < ttl);
     let last = in_time.last().unwrap_or_default();

@@ -7,6 +7,7 @@ pub(crate) use renewals::{Outage, Renewals, transmissions};
 
 use crate::shared::failed_renewal::FailedRenewal;
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
+use renewals::handshakes;
 
 /// The timing of a lock: its lease, its renewals, and how it is acquired.
 #[derive(Clone)]
@@ -35,7 +36,7 @@ pub(crate) struct LeaseTiming {
     pub hold: Span,
     /// The longest time that a message and its answer take together.
     pub round_trip: Span,
-    /// The first retransmission time-out of a connection; it doubles with every retransmission.
+    /// The time until a connection first retransmits a message.
     pub retransmit: Span,
     /// Whether the clock of a single server decides when the lease ends. With several nodes, a
     /// wrong clock only costs the vote of its node.
@@ -192,9 +193,16 @@ impl LeaseTiming {
             return None;
         }
         let (slack, round_trip) = (self.slack(ttl), self.round_trip);
-        let tries = self.answer_times();
-        let late = *tries.iter().find(|after| **after > slack)?;
-        let before = *tries.iter().rfind(|after| **after <= slack)?;
+        let around_slack = |tries: Vec<Span>| {
+            let late = *tries.iter().find(|after| **after > slack)?;
+            let before = *tries.iter().rfind(|after| **after <= slack)?;
+            Some((before, late))
+        };
+        // A retry opens a new connection, unless the pool has another one.
+        let on_open_connections = self.answer_times(&self.until_timeout(transmissions(self.retransmit)));
+        let on_new_connections = self.answer_times(&self.until_timeout(handshakes(self.retransmit)));
+        let (before, late) =
+            [on_open_connections, on_new_connections].into_iter().filter_map(around_slack).min()?;
         let parts = self.longest_unrenewed().1;
         let text = format!(
             "an answer to the acquire after {late} is too late for ttl {ttl} − {parts}; the try before, at {before} − a \
@@ -204,15 +212,16 @@ impl LeaseTiming {
     }
 
     /// The times at which a delayed reply to an acquire can arrive, measured from the first request. Each is
-    /// the time of a retry, of a TCP retransmission, or of the time-out of a silent server.
-    fn answer_times(&self) -> Vec<Span> {
+    /// the time of a retry, of a TCP retransmission, or of the time-out of a silent server. `of_retry` has the
+    /// times at which TCP sends one retry.
+    fn answer_times(&self, of_retry: &[Span]) -> Vec<Span> {
         let next_send = |sent: &mut Span, pause: &Span| {
             *sent = *sent + self.request_timeout + *pause;
             Some(*sent)
         };
-        let attempts = [Span::ZERO].into_iter().chain(self.retry_pauses.iter().scan(Span::ZERO, next_send));
-        let mut tries: Vec<Span> =
-            attempts.flat_map(|sent| self.transmission_times().map(move |after| sent + after)).collect();
+        let retries = self.retry_pauses.iter().scan(Span::ZERO, next_send);
+        let mut tries = self.until_timeout(transmissions(self.retransmit));
+        tries.extend(retries.flat_map(|sent| of_retry.iter().map(move |after| sent + *after)));
         tries.retain(|after| *after < self.acquire_timeout);
         if self.succeeds_at_timeout() {
             tries.push(self.request_timeout);
@@ -221,10 +230,9 @@ impl LeaseTiming {
         tries
     }
 
-    /// The times at which a connection transmits and retransmits one acquire request, until it times out.
-    fn transmission_times(&self) -> impl Iterator<Item = Span> {
-        let fails_in = self.request_timeout;
-        transmissions(self.retransmit).take_while(move |after| *after < fails_in)
+    /// The times of a schedule that come before one acquire request times out.
+    fn until_timeout(&self, times: impl Iterator<Item = Span>) -> Vec<Span> {
+        times.take_while(|after| *after < self.request_timeout).collect()
     }
 
     /// Returns the renewal schedule if safety depends on renewals getting through. Otherwise returns the

@@ -1,7 +1,8 @@
 //! Calculates which retries of a renewal still reach the store in time when the connection fails.
 
 use crate::shared::failed_renewal::FailedRenewal;
-use fencepost_model::Span;
+use fencepost_model::{Span, TcpSchedule};
+use std::iter::once;
 
 /// Background renewal of a lease, and how the client retries a renewal.
 #[derive(Clone)]
@@ -15,7 +16,7 @@ pub(crate) struct Renewals {
     pub pauses: Vec<Span>,
     /// Whether the client retries after a failure to connect.
     pub retries_refused: bool,
-    /// The first retransmission time-out of a connection; it doubles with every try.
+    /// The time until a connection first retransmits a message.
     pub retransmit: Span,
 }
 
@@ -124,19 +125,24 @@ impl Renewals {
             return sent;
         }
         let until = window.min(sent + self.request_timeout);
-        transmissions(self.retransmit)
-            .map(|after| sent + after)
-            .take_while(|at| *at < until)
-            .last()
-            .unwrap_or(sent)
+        let is_in_time = |after: &Span| sent + *after < until;
+        let on_open_connection = transmissions(self.retransmit).take_while(is_in_time).last();
+        // A request that times out closes its connection, so a later one may have to open a new one.
+        let on_new_connection = handshakes(self.retransmit).take_while(is_in_time).last();
+        let last =
+            if sent == Span::ZERO { on_open_connection } else { on_open_connection.min(on_new_connection) };
+        sent + last.unwrap_or_default()
     }
 }
 
-/// Times at which a connection transmits its data, counted from the first transmission. The
-/// time-outs double.
+/// Times at which a connection transmits its data, counted from the first transmission.
 pub(crate) fn transmissions(retransmit: Span) -> impl Iterator<Item = Span> {
-    let first = retransmit.max(Span(1));
-    std::iter::successors(Some(Span::ZERO), move |after| Some(after.saturating_mul(2) + first))
+    once(Span::ZERO).chain(TcpSchedule::like_linux(retransmit).retransmissions())
+}
+
+/// Times at which a new connection sends its handshake, counted from the first one.
+pub(super) fn handshakes(retransmit: Span) -> impl Iterator<Item = Span> {
+    once(Span::ZERO).chain(TcpSchedule::like_linux(retransmit).connect_retries())
 }
 
 #[cfg(test)]
@@ -159,15 +165,21 @@ mod tests {
     }
 
     /// With Redisson's timing, a renewal makes five attempts, each with a 3 s time-out and 1 s apart. If
-    /// packets are dropped, the last attempt begins after 16 s, and TCP last retransmits it 1.4 s later.
+    /// packets are dropped, the last attempt begins after 16 s, and TCP last retransmits it 1.6 s later.
     #[test]
     fn retries_and_their_retransmissions_count() {
         let next = renewals(FailedRenewal::Next, 3_000, &[1_000; 4]);
-        assert_eq!(last(&next, Outage::Silent), 17_400);
+        assert_eq!(last(&next, Outage::Silent), 17_600);
         // If connections are refused, the five attempts of a renewal fail within 4 s. The next renewal begins
         // 10 s later, and makes its last attempt at 18 s.
         assert_eq!(last(&next, Outage::Refused), 18_000);
         assert_eq!(next.tries(Span::from_secs(20), Outage::Refused).retries, 9);
+    }
+
+    /// The retry begins after 3 s. An open connection would last send it 1.6 s later, but a handshake 1 s later.
+    #[test]
+    fn a_retry_has_to_open_a_new_connection() {
+        assert_eq!(last(&renewals(FailedRenewal::Stop, 2_000, &[1_000]), Outage::Silent), 4_000);
     }
 
     #[test]
@@ -175,7 +187,7 @@ mod tests {
         let stop = renewals(FailedRenewal::Stop, 3_000, &[1_500; 3]);
         assert_eq!(last(&stop, Outage::Refused), 4_500);
         let once = renewals(FailedRenewal::Stop, 3_000, &[]);
-        assert_eq!((last(&once, Outage::Refused), last(&once, Outage::Silent)), (0, 1_400));
+        assert_eq!((last(&once, Outage::Refused), last(&once, Outage::Silent)), (0, 1_600));
     }
 
     /// Measured with Redisson 3.52, a lease of 15 s and a server that refused connections: an

@@ -23,7 +23,8 @@ struct NfsLease {
     ends: Mono,
     /// When the client's kernel next tries to renew the NFS lease.
     next: Mono,
-    retry_after: Span,
+    /// The time from the first attempt of that renewal to `next`.
+    waited: Span,
 }
 
 impl Flock {
@@ -41,11 +42,7 @@ impl Flock {
         self.closes = None;
         if rules.mount == Mount::Nfs {
             let now = world.mono();
-            self.lease = Some(NfsLease {
-                ends: now + rules.lease,
-                next: now + silence,
-                retry_after: rules.retransmit,
-            });
+            self.lease = Some(NfsLease { ends: now + rules.lease, next: now + silence, waited: Span::ZERO });
             world.timer(now + silence, 0);
         }
     }
@@ -70,8 +67,9 @@ impl Flock {
             world.report_kernel_renewal(&self.taken_by);
             self.start(world, rules, rules.renewal());
         } else {
-            lease.next = lease.ends.min(now + lease.retry_after);
-            lease.retry_after = lease.retry_after.saturating_mul(2);
+            let pause = rules.tcp.pause_after(lease.waited);
+            lease.next = lease.ends.min(now + pause);
+            lease.waited += pause;
             world.timer(lease.next, 0);
         }
         true

@@ -2,7 +2,7 @@
 
 use super::flocks::Flock;
 use super::port::{CallResult, FileCall, FileRequest};
-use fencepost_model::{EndReason, Mode, Mono, ProcessId, RowChange, Span, StoreValue};
+use fencepost_model::{EndReason, Mode, Mono, ProcessId, RowChange, Span, StoreValue, TcpSchedule};
 use fencepost_sim::{ConnectionId, DeathCause, Pid, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -26,8 +26,8 @@ pub(crate) struct FileSystemRules {
     pub lease: Span,
     /// Time from the death of a process until its files are closed.
     pub close_after: Span,
-    /// The time that an NFS client waits before it first resends an unanswered lease renewal.
-    pub retransmit: Span,
+    /// The schedule on which an NFS client resends an unanswered lease renewal.
+    pub tcp: TcpSchedule,
 }
 
 impl FileSystemRules {

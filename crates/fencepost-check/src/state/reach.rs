@@ -84,7 +84,7 @@ impl Reach {
     /// Extends a partition between a primary and its replicas up to the next retransmission. The intervals double, so
     /// that can take as long again. A client would open a new connection meanwhile, but replication keeps its stream.
     fn follow_replication(&mut self, at: Instant, needs: &Needs) {
-        let Some((retry, (servers, _))) = needs.replication_retry.zip(needs.servers.first()) else { return };
+        let Some((servers, _)) = needs.servers.first().filter(|_| needs.awaits_replicas) else { return };
         let is_cut = self.impairments.iter().any(|(_, it, _)| {
             it.impairment != Impairment::Slow
                 && servers
@@ -95,7 +95,7 @@ impl Reach {
         if is_cut {
             self.replication_stalled = Some((stalled.map_or(at, |(since, _)| since), Instant::NEVER));
         } else if let Some((since, Instant::NEVER)) = stalled {
-            let until = at + at.since(since) + retry;
+            let until = at + needs.tcp.longest_wait(at.since(since));
             (self.replication_stalled, self.drained) = (Some((since, until)), self.drained.max(until));
         }
     }
@@ -103,7 +103,7 @@ impl Reach {
     /// The latest retransmission of a message that was first sent at `sent`; `None` if no partition has ended since.
     #[inline]
     pub fn last_retransmission(&self, sent: Instant, needs: &Needs) -> Option<Instant> {
-        self.reconnected.filter(|at| sent <= *at).map(|at| at + at.since(sent) + needs.retransmit)
+        self.reconnected.filter(|at| sent <= *at).map(|at| at + needs.tcp.longest_wait(at.since(sent)))
     }
 
     /// The time until which slow messages, slow syncs and clocks that were set back have an effect.

@@ -4,15 +4,29 @@ mod methods;
 
 use crate::draft::FaultDraft;
 use crate::servers::MAIN_ROLES;
-use crate::{Scenario, Variant};
+use crate::{SCENARIO_FORMAT, Scenario, Variant};
 use fencepost_model::compat::{FIRST_LOCKS, NEWER_PROPERTIES};
 use fencepost_model::property_name::KEEPS_SERVING;
-use fencepost_model::{FaultKind, PLAN_FORMAT};
+use fencepost_model::{FaultKind, PLAN_FORMAT, Plan};
 
 impl Scenario {
     /// An older file that repeats one run keeps the rules under which that run was found.
     pub(crate) fn plan_format(&self) -> u32 {
-        if self.format < 4 && self.repeats_one_run() { 2 } else { PLAN_FORMAT }
+        match self.format {
+            ..=3 if self.repeats_one_run() => 2,
+            4 if self.repeats_one_run() => 3,
+            _ => PLAN_FORMAT,
+        }
+    }
+
+    /// The format that a file needs in order to repeat this plan under the plan's own rules.
+    #[doc(hidden)]
+    pub fn format_to_repeat(plan: &Plan) -> u32 {
+        match plan.format {
+            ..=2 => 3,
+            3 => 4,
+            _ => SCENARIO_FORMAT,
+        }
     }
 
     /// Lets the properties that are newer than the file break without failing it. Does nothing if the file shows

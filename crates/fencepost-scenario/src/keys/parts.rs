@@ -94,7 +94,7 @@ pub const NETWORK: TableSpec = TableSpec {
             "retransmit",
             POSITIVE_TIME,
             "200ms",
-            "the first retransmission time-out, which doubles with every attempt",
+            "the time until the first retransmission; further ones come after 2, 4, 8 times as long, and so on",
         ),
         key("give-up", POSITIVE_TIME, "15m", "how long a connection retransmits before it breaks"),
     ],

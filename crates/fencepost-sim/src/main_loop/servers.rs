@@ -45,6 +45,7 @@ impl Servers {
             }
             ScheduledStep::Synced { machine, number } => state.synced(MachineId(machine), number),
             ScheduledStep::GiveUp(connection) => state.give_up(connection),
+            ScheduledStep::GiveUpConnect(connection) => state.give_up_connect(connection),
             ScheduledStep::CalmTail => state.begin_tail(),
             ScheduledStep::End => {}
         }

@@ -1,6 +1,7 @@
 //! Connections of client processes: how they are opened, used and closed.
 
 use super::link::LinkEnds;
+use super::send_timer::SendTimer;
 use super::{Datagram, DatagramRole, Network};
 use crate::connection_id::ConnectionId;
 use crate::exchange::Exchange;
@@ -35,6 +36,10 @@ pub(crate) struct Connection {
     pub arrived: [u32; 2],
     /// Whether a power cut has lost a message in each direction.
     pub has_gap: [bool; 2],
+    /// The latest retransmission timer of each direction; `None` if no partition has started one.
+    pub timers: [Option<SendTimer>; 2],
+    /// The number of messages in each direction up to the one that closed the sender's socket; 0 while it is open.
+    pub sent_until_close: [u32; 2],
     /// The number of connections that the client had opened before, since its last start.
     pub number_in_client: u32,
     /// The number of latencies drawn so far for messages that are not part of an owner's operation.
@@ -62,6 +67,8 @@ impl Connection {
             sent: [0; 2],
             arrived: [0; 2],
             has_gap: [false; 2],
+            timers: [None; 2],
+            sent_until_close: [0; 2],
             number_in_client: 0,
             draws: 0,
             in_flight: 0,

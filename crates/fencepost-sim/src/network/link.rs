@@ -156,9 +156,20 @@ impl Network {
     /// The abandoned message keeps its sequence number, because a gap would block all later messages.
     pub(super) fn give_up_link(&mut self, held: usize, machines: &Machines) -> Option<Message> {
         let Packet { connection: id, source: sender, to_server, position, .. } = *self.held[held];
-        let incarnation = machines[sender].incarnation;
         let end = self.end_of_link(id, to_server);
         end.given_up = end.given_up.min(position);
+        self.time_out_notice(id, sender, machines)
+    }
+
+    /// The notification that tells `sender` that its link has timed out; `None` if its end is already closed.
+    pub(super) fn time_out_notice(
+        &mut self,
+        id: usize,
+        sender: ProcessId,
+        machines: &Machines,
+    ) -> Option<Message> {
+        let incarnation = machines[sender].incarnation;
+        let to_server = self.connections[id].client == sender;
         let is_in = |state| self.direction_from((sender, incarnation), id, state).is_some();
         (is_in(ConnectionState::Open) || is_in(ConnectionState::Opening))
             .then(|| self.control(id, !to_server, PacketKind::GaveUp))

@@ -16,6 +16,7 @@ mod disturbance;
 mod link;
 mod message;
 mod retransmission;
+mod send_timer;
 
 pub(crate) use connection::{Abandoned, Connection, ConnectionState};
 pub(crate) use datagram::{Body, Datagram, DatagramRole};
@@ -27,7 +28,7 @@ pub(crate) use retransmission::{Arrival, GivenUp};
 use crate::packet::{Message, Packet};
 use connection::Pool;
 use disturbance::Disturbances;
-use fencepost_model::{Digest, Fault};
+use fencepost_model::{Digest, Fault, TcpSchedule};
 use slab::Slab;
 use std::hash::Hash;
 
@@ -43,6 +44,7 @@ pub(crate) struct Network {
     links: Vec<usize>,
     pub datagrams: Slab<Datagram>,
     pub disturbances: Disturbances,
+    tcp: TcpSchedule,
     /// Messages that a partition holds back.
     held: Vec<Message>,
     /// Messages that arrived out of order and wait for earlier ones.
@@ -59,7 +61,8 @@ fn direction_index(to_server: bool) -> usize {
 }
 
 impl Network {
-    pub fn begin(&mut self, processes: usize) {
+    pub fn begin(&mut self, processes: usize, tcp: TcpSchedule) {
+        self.tcp = tcp;
         self.pools.resize_with(processes, Pool::default);
     }
 
@@ -71,6 +74,7 @@ impl Network {
             opened,
             datagrams,
             disturbances,
+            tcp: _,
             held,
             out_of_order,
             bytes,
@@ -116,6 +120,9 @@ impl Network {
         for slot in self.connections_in_order() {
             let connection = &self.connections[slot];
             (connection.id, connection.last_arrival, connection.sent, connection.arrived).hash(digest);
+            if self.tcp.is_like_linux {
+                (connection.timers, connection.sent_until_close).hash(digest);
+            }
         }
         (&self.held, &self.out_of_order).hash(digest);
     }

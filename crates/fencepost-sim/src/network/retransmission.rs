@@ -1,9 +1,10 @@
 //! How the messages of a stream arrive: in order, and late if a partition held them back.
 
+use super::send_timer::SendTimer;
 use super::{Network, direction_index};
 use crate::machine::Machines;
 use crate::packet::{Message, Packet, PacketKind};
-use fencepost_model::{Instant, Span};
+use fencepost_model::{Instant, Span, TcpSchedule};
 
 /// The result of a message's arrival at its machine.
 pub(crate) enum Arrival {
@@ -36,17 +37,72 @@ impl Network {
         let connection = &mut self.connections[message.connection];
         message.position = connection.sent[direction];
         connection.sent[direction] += 1;
-        if self.disturbances.blocks(message.source, message.target) {
+        let last_arrival = connection.last_arrival[direction].max(arrival);
+        if self.disturbances.partitions.is_empty() {
+            connection.last_arrival[direction] = last_arrival;
+        } else if self.gets_through(message) {
+            self.connections[message.connection].last_arrival[direction] = last_arrival;
+        } else {
             return None;
         }
-        connection.last_arrival[direction] = connection.last_arrival[direction].max(arrival);
-        Some(connection.last_arrival[direction])
+        Some(last_arrival)
+    }
+
+    /// Whether a new message gets past the partitions. Starts the sender's timer if they block its acknowledgement.
+    #[cold]
+    fn gets_through(&mut self, message: &Packet) -> bool {
+        if self.disturbances.blocks(message.target, message.source) {
+            self.start_timer(message, message.sent);
+        }
+        !self.is_held_back(message)
+    }
+
+    /// Whether a partition blocks a message, or the acknowledgement that its sender waits for before it sends more.
+    fn is_held_back(&self, message: &Packet) -> bool {
+        let timer = self.connections[message.connection].timers[direction_index(message.to_server)];
+        let waits = timer.is_some_and(|timer| !timer.lets_pass(message.sent, self.tcp.first));
+        self.disturbances.blocks(message.source, message.target)
+            || waits && self.disturbances.blocks(message.target, message.source)
+    }
+
+    fn start_timer(&mut self, message: &Packet, now: Instant) {
+        if self.tcp.is_like_linux {
+            let timer = &mut self.connections[message.connection].timers[direction_index(message.to_server)];
+            *timer = Some(SendTimer::blocked(*timer, message.sent, now));
+        }
     }
 
     /// Holds a message back until the partition ends.
-    pub fn hold(&mut self, mut message: Message) {
+    pub fn hold(&mut self, mut message: Message, now: Instant) {
+        self.start_timer(&message, now);
         message.needs_retransmission = true;
         self.held.push(message);
+    }
+
+    /// Records that the last message in this direction has closed its sender's socket.
+    pub fn note_close(&mut self, id: usize, to_server: bool) {
+        let (connection, direction) = (&mut self.connections[id], direction_index(to_server));
+        if connection.sent_until_close[direction] == 0 {
+            connection.sent_until_close[direction] = connection.sent[direction];
+        }
+    }
+
+    /// Gives up all that a closed socket has not delivered, if this retransmission comes too late for such a socket.
+    /// The peer is not told. Returns the messages that waited behind the gap, which have to arrive again.
+    #[cold]
+    pub fn give_up_if_closed(&mut self, message: &Packet, now: Instant) -> Vec<Message> {
+        let (connection, direction) =
+            (&mut self.connections[message.connection], direction_index(message.to_server));
+        let timer = connection.timers[direction];
+        let is_late =
+            timer.is_some_and(|timer| now.since(timer.started) >= TcpSchedule::CLOSED_SOCKET_TIMEOUT);
+        let end = connection.sent_until_close[direction];
+        if !is_late || connection.arrived[direction] >= end {
+            return Vec::new();
+        }
+        connection.arrived[direction] = end;
+        let stream = (message.connection, message.to_server);
+        self.out_of_order.extract_if(.., |it| (it.connection, it.to_server) == stream).collect()
     }
 
     /// Stores a message that arrived out of order, until the earlier ones have arrived.
@@ -94,18 +150,43 @@ impl Network {
             let connection = &self.connections[message.connection];
             (connection.id, message.to_server, message.position)
         });
-        let (still_held, released) =
-            held.into_iter().partition(|message| self.disturbances.blocks(message.source, message.target));
+        let (still_held, released) = held.into_iter().partition(|message| self.is_held_back(message));
         self.held = still_held;
         released
     }
 
-    /// Retransmits a message that a partition held back, and returns when it arrives. `first` is the sender's
-    /// initial retransmission time-out. The message is under way for `latency`.
-    pub fn retransmit(&mut self, message: &Packet, now: Instant, first: Span, latency: Span) -> Instant {
-        let last = &mut self.connections[message.connection].last_arrival[direction_index(message.to_server)];
-        *last = (next_try(message.sent, first, now) + latency).max(*last);
+    /// Retransmits a message that a partition held back, and returns when it arrives. The message is under way for
+    /// `latency`. The messages of a stream have to be passed in their order.
+    pub fn retransmit(&mut self, message: &Packet, now: Instant, latency: Span) -> Instant {
+        let is_acknowledged = !self.disturbances.blocks(message.target, message.source);
+        let (connection, direction) =
+            (&mut self.connections[message.connection], direction_index(message.to_server));
+        let attempt = match &mut connection.timers[direction] {
+            None => next_try(self.tcp, message, message.sent, now),
+            Some(timer) if !timer.is_blocked() => timer.ends,
+            Some(timer) => {
+                let attempt = next_try(self.tcp, message, timer.started, now);
+                timer.ends = if is_acknowledged { attempt } else { Instant::NEVER };
+                attempt
+            }
+        };
+        let last = &mut connection.last_arrival[direction];
+        *last = (attempt + latency).max(*last);
         *last
+    }
+
+    /// Stops the timers that only waited for acknowledgements, if those get through again.
+    pub fn stop_idle_timers(&mut self, now: Instant) {
+        for (_, connection) in &mut self.connections {
+            let (client, server) = (connection.client, connection.server);
+            let is_cut =
+                || self.disturbances.blocks(client, server) || self.disturbances.blocks(server, client);
+            for timer in
+                connection.timers.iter_mut().flatten().filter(|timer| timer.is_blocked() && !is_cut())
+            {
+                timer.ends = now;
+            }
+        }
     }
 
     /// Handles the next message of a stream whose sender has lost power since sending it. Drops its content if it
@@ -116,6 +197,22 @@ impl Network {
         *has_gap |= message.needs_retransmission;
         if *has_gap {
             (message.kind, message.body) = (PacketKind::Lost, None);
+        }
+    }
+
+    /// Fails a `connect` whose handshake has had no answer. Returns who gave up; `None` if nobody has to be told.
+    pub fn give_up_connect(&mut self, id: usize, machines: &Machines) -> Option<GivenUp> {
+        let connection = &mut self.connections[id];
+        if connection.arrived[direction_index(false)] > 0 {
+            return None;
+        }
+        // The request to open the connection is not sent again.
+        let arrived = &mut connection.arrived[direction_index(true)];
+        *arrived = (*arrived).max(1);
+        let opener = connection.client;
+        match connection.link {
+            Some(_) => self.time_out_notice(id, opener, machines).map(GivenUp::OnLink),
+            None => Some(GivenUp::ByClient),
         }
     }
 
@@ -142,26 +239,15 @@ impl Network {
     }
 }
 
-/// Returns the time of the next retransmission, at or after `now`, of a message first sent at `sent`. The
-/// time-out starts at `first` and doubles with every attempt (RFC 6298).
-fn next_try(sent: Instant, first: Span, now: Instant) -> Instant {
-    let (mut at, mut timeout) = (sent + first, first);
-    while at < now && timeout > Span::ZERO {
-        timeout = timeout.saturating_mul(2);
-        at += timeout;
+/// Returns the time of a message's next retransmission, at or after `now`, if its timer began at `started`.
+fn next_try(tcp: TcpSchedule, message: &Packet, started: Instant, now: Instant) -> Instant {
+    if tcp.first == Span::ZERO {
+        return now;
     }
-    at.max(now)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_sender_tries_again_at_doubling_intervals() {
-        let first = Span(200);
-        assert_eq!(next_try(Instant(0), first, Instant(100)), Instant(200));
-        assert_eq!(next_try(Instant(0), first, Instant(201)), Instant(600));
-        assert_eq!(next_try(Instant(0), first, Instant(601)), Instant(1_400));
-    }
+    let is_ahead = |after: &Span| started + *after >= now;
+    let after = match message.is_handshake() {
+        true => tcp.connect_retries().find(is_ahead),
+        false => tcp.retransmissions().find(is_ahead),
+    };
+    started + after.expect("the schedule has no end")
 }

@@ -39,7 +39,7 @@ impl WorldState {
     pub fn close_link(&mut self, process: ProcessId, link: LinkId) {
         let link = link.0.slot();
         if let Some(to_server) = self.network.close_link(self.as_link_end(process), link) {
-            self.control(link, to_server, PacketKind::Close);
+            self.close_socket(link, to_server);
         }
     }
 

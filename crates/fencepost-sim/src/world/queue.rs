@@ -40,6 +40,8 @@ pub(crate) enum ScheduledStep {
     CalmTail,
     /// The end of the run.
     End,
+    /// Checks whether a handshake that a partition held back is still without an answer.
+    GiveUpConnect(ConnectionId),
 }
 
 /// The scheduled steps. Steps at the same instant keep the order in which they were added.

@@ -92,7 +92,7 @@ impl WorldState {
         let roster = &topology.roster;
         machines.begin(roster);
         clients.begin(roster);
-        network.begin(roster.processes.len());
+        network.begin(roster.processes.len(), plan.tcp_schedule());
         faults.begin(log.lists_places());
         WorldState {
             now: Instant::START,

@@ -8,7 +8,9 @@ use crate::network::{
     Abandoned, Arrival, Body, Connection, ConnectionState, Content, GivenUp, Received, ServerInput,
 };
 use crate::packet::{Message, Packet, PacketKind};
-use fencepost_model::{DrawPurpose, Instant, PacketFault, PointKind, ProcessId, Span, TraceEvent};
+use fencepost_model::{
+    DrawPurpose, Instant, PacketFault, PointKind, ProcessId, Span, TcpSchedule, TraceEvent,
+};
 use std::any::Any;
 use std::rc::Rc;
 
@@ -56,6 +58,12 @@ impl WorldState {
     pub fn control(&mut self, connection: usize, to_server: bool, kind: PacketKind) {
         let message = self.network.control(connection, to_server, kind);
         self.send(message);
+    }
+
+    /// Sends the message by which a process closes its end of a connection.
+    pub fn close_socket(&mut self, connection: usize, to_server: bool) {
+        self.control(connection, to_server, PacketKind::Close);
+        self.network.note_close(connection, to_server);
     }
 
     #[inline(always)]
@@ -139,9 +147,14 @@ impl WorldState {
     fn hold(&mut self, message: Message) {
         let Packet { connection, source, target, label, sent, .. } = *message;
         self.trace(|| TraceEvent::HeldUp { source, target, label, by: "cut" });
-        self.network.hold(message);
+        let id = self.network.connections[connection].id;
+        if message.is_handshake() && self.plan.has_linux_tcp() {
+            let fails = (sent + TcpSchedule::CONNECT_TIMEOUT).max(self.now);
+            self.queue.push(fails, ScheduledStep::GiveUpConnect(id));
+        }
+        self.network.hold(message, self.now);
         let gives_up = (sent + self.plan.network.give_up).max(self.now);
-        self.queue.push(gives_up, ScheduledStep::GiveUp(self.network.connections[connection].id));
+        self.queue.push(gives_up, ScheduledStep::GiveUp(id));
     }
 
     /// Retransmits the messages that no partition holds back any more, each at its sender's next
@@ -154,9 +167,10 @@ impl WorldState {
                 (message.kind, message.body) = (PacketKind::Lost, None);
             }
             let latency = self.draw_latency(&message);
-            let arrival = self.network.retransmit(&message, self.now, self.plan.network.retransmit, latency);
+            let arrival = self.network.retransmit(&message, self.now, latency);
             self.queue.push(arrival, ScheduledStep::Deliver(message));
         }
+        self.network.stop_idle_timers(self.now);
     }
 
     /// Whether the sender's machine has lost power since it first sent the message.
@@ -172,7 +186,22 @@ impl WorldState {
         if self.network.connection(id).is_none() {
             return;
         }
-        match self.network.give_up(id.slot(), self.now, self.plan.network.give_up, &self.machines) {
+        let given_up = self.network.give_up(id.slot(), self.now, self.plan.network.give_up, &self.machines);
+        self.tell_sender(id, given_up);
+    }
+
+    /// Fails a `connect` that has had no answer for too long.
+    #[cold]
+    pub fn give_up_connect(&mut self, id: ConnectionId) {
+        if self.network.connection(id).is_none() {
+            return;
+        }
+        let given_up = self.network.give_up_connect(id.slot(), &self.machines);
+        self.tell_sender(id, given_up);
+    }
+
+    fn tell_sender(&mut self, id: ConnectionId, given_up: Option<GivenUp>) {
+        match given_up {
             Some(GivenUp::OnLink(notice)) => self.notifications.push_back(Notification::Local(notice)),
             Some(GivenUp::ByClient) => self.connection_broke(id.slot(), "timed out"),
             Some(GivenUp::ByServer) | None => {}
@@ -187,6 +216,11 @@ impl WorldState {
         if self.watches_points(PointKind::Deliver) {
             let owner = message.cause().tag.map(|tag| tag.owner);
             self.point(PointKind::Deliver, message.target, owner, Some(message.label));
+        }
+        if message.needs_retransmission {
+            for waiting in self.network.give_up_if_closed(&message, self.now) {
+                self.queue.push(self.now, ScheduledStep::Deliver(waiting));
+            }
         }
         match self.network.arrive(&message) {
             Arrival::InOrder(next) => {
@@ -309,7 +343,7 @@ impl WorldState {
     pub fn abandon(&mut self, slot: usize) -> bool {
         let Abandoned { was_sent, was_open } = self.network.abandon(slot);
         if was_open {
-            self.control(slot, true, PacketKind::Close);
+            self.close_socket(slot, true);
         }
         self.network.forget_if_finished(slot);
         was_sent
@@ -336,7 +370,7 @@ impl WorldState {
             if client == process {
                 self.abandon(slot);
             } else if server == process && state == ConnectionState::Open {
-                self.control(slot, false, PacketKind::Close);
+                self.close_socket(slot, false);
             }
         }
     }

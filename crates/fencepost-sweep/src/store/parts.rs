@@ -97,7 +97,7 @@ fn belong_together(first: &StoredSweep, other: &StoredSweep) -> Result<(), Refus
     let (one, two) = (first.dir.display(), other.dir.display());
     let differ = |what: String, help: &str| Err(Refused::bad(format!("`{one}` and `{two}` {what}"), help));
     let (left, right): (&Head, &Head) = (&first.head, &other.head);
-    if (&left.version, &left.runtime) != (&right.version, &right.runtime) {
+    if (left.format, &left.version, &left.runtime) != (right.format, &right.version, &right.runtime) {
         return differ("come from different builds".to_owned(), "run all parts with one build");
     }
     for scenario in &left.scenarios {
