@@ -13,7 +13,7 @@ use fencepost_machine::{
 };
 use fencepost_model::{
     Call, Cause, Digest, DrawPurpose, Mono, Origin, Plan, ProcessId, ProcessRole, ProgramFailure,
-    ProgramFlaw, Roster, Span, UnclearReason,
+    ProgramFlaw, Roster, Span, TcpSchedule, UnclearReason,
 };
 use fencepost_sim::Interruption;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -125,6 +125,7 @@ pub(crate) struct Programs {
     with_disk_error: BTreeSet<ProcessId>,
     /// Twice the median latency of the scenario.
     usual_round_trip: Span,
+    tcp_schedule: TcpSchedule,
     pub streams: Streams,
     pub commands: Commands,
 }
@@ -202,6 +203,7 @@ impl Programs {
             is_preparing,
             with_disk_error: BTreeSet::new(),
             usual_round_trip,
+            tcp_schedule: TcpSchedule { is_like_linux: plan.has_linux_tcp(), ..TcpSchedule::default() },
             streams: Streams::default(),
             commands: Commands::default(),
         };
@@ -280,8 +282,8 @@ impl Programs {
     pub fn set_round_trips(&mut self, process: ProcessId, time_to: impl Fn(ProcessId) -> Option<Span>) {
         let all = self.all.iter().map(|(peer, program)| (program.machine, time_to(*peer)));
         let added = all.filter(|(_, time)| *time != Some(Span::ZERO)).collect();
-        self.cluster
-            .set_round_trips(self.all[&process].machine, RoundTrips { usual: self.usual_round_trip, added });
+        let round_trips = RoundTrips { usual: self.usual_round_trip, added, schedule: self.tcp_schedule };
+        self.cluster.set_round_trips(self.all[&process].machine, round_trips);
     }
 
     pub fn keep_user_and_tmp(&mut self) {

@@ -9,7 +9,7 @@ pub use crate::tracer::cluster::Cluster;
 pub use unsupported::Cluster;
 
 use crate::host::{ProgramExit, UncontrolledAction};
-use fencepost_model::Span;
+use fencepost_model::{Span, TcpSchedule};
 use std::collections::BTreeMap;
 
 /// The times in which the other machines acknowledge a packet.
@@ -19,6 +19,8 @@ pub struct RoundTrips {
     pub usual: Span,
     /// The time that faults add for a machine; `None` if it cannot answer.
     pub added: BTreeMap<MachineId, Option<Span>>,
+    /// The schedule of retransmissions on a network without latency.
+    pub schedule: TcpSchedule,
 }
 
 /// Identifies a machine by the order in which it was added.

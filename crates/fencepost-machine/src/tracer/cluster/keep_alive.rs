@@ -21,7 +21,7 @@ impl Step<'_> {
         for (stream, inode, peer) in self.life.wires.peers() {
             let added = self.round_trips.added.get(&peer.machine).copied().unwrap_or(Some(Span::ZERO));
             let round_trip = added.map(|added| self.round_trips.usual + added);
-            peer.timers.adapt_to(self.round_trips.usual);
+            peer.timers.adapt_to(self.round_trips.usual, self.round_trips.schedule);
             if std::mem::take(&mut peer.has_new_bytes) {
                 peer.timers.send(now, round_trip);
             }

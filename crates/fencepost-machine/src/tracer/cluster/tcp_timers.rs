@@ -1,12 +1,10 @@
 //! The timers by which TCP gives up a silent peer: keep-alive and the user time-out, as tcp(7) describes them.
 
-use fencepost_model::{Instant, Span};
+use fencepost_model::{Instant, Span, TcpSchedule};
 use std::collections::BTreeSet;
 
-/// The bounds of the time between two retransmissions, which doubles.
-const RETRANSMISSION: (Span, Span) = (Span::from_millis(200), Span::from_secs(120));
-/// Linux gives up a `connect` after six retransmissions.
-const CONNECT_TIMEOUT: Span = Span::from_secs(127);
+/// The time after which a `connect` fails in plans up to format 3.
+const OLD_CONNECT_TIMEOUT: Span = Span::from_secs(127);
 
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct TimerOptions {
@@ -31,8 +29,7 @@ pub(super) struct TcpTimers {
     heard: Instant,
     /// The number of probes since then, and the time of the last.
     probed: Option<(u32, Instant)>,
-    /// The time until the first retransmission.
-    first_retry: Span,
+    schedule: TcpSchedule,
     /// The number of the program's sends, and of those that are acknowledged.
     sent: u64,
     acknowledged: u64,
@@ -48,7 +45,7 @@ impl TcpTimers {
             is_established: false,
             heard: now,
             probed: None,
-            first_retry: RETRANSMISSION.0,
+            schedule: TcpSchedule::default(),
             sent: 0,
             acknowledged: 0,
             unacknowledged: None,
@@ -57,8 +54,8 @@ impl TcpTimers {
     }
 
     /// Linux waits longer on a slow network, so a steady latency causes no retransmission and no user time-out.
-    pub fn adapt_to(&mut self, usual_round_trip: Span) {
-        self.first_retry = usual_round_trip + RETRANSMISSION.0;
+    pub fn adapt_to(&mut self, usual_round_trip: Span, schedule: TcpSchedule) {
+        self.schedule = TcpSchedule { first: usual_round_trip + schedule.first, ..schedule };
     }
 
     pub fn hear(&mut self, at: Instant) {
@@ -111,13 +108,15 @@ impl TcpTimers {
     fn next_alarm(&self, options: TimerOptions) -> Option<(Instant, Alarm)> {
         let TimerOptions { idle, interval, probes, user_timeout } = options;
         if !self.is_established {
-            return Some((self.heard + user_timeout.unwrap_or(CONNECT_TIMEOUT), Alarm::GiveUp));
+            let limit =
+                if self.schedule.is_like_linux { TcpSchedule::CONNECT_TIMEOUT } else { OLD_CONNECT_TIMEOUT };
+            return Some((self.heard + user_timeout.unwrap_or(limit), Alarm::GiveUp));
         }
         idle.or(user_timeout)?;
         // Linux sends no probes while it retransmits.
         if let Some((first, last)) = self.unacknowledged {
-            let next = last + (last.since(first) + self.first_retry).min(RETRANSMISSION.1);
-            let end = user_timeout.map(|it| first + self.first_retry + it).filter(|end| *end <= next);
+            let next = last + self.schedule.pause_after(last.since(first)).min(TcpSchedule::LONGEST_PAUSE);
+            let end = user_timeout.map(|it| first + self.schedule.first + it).filter(|end| *end <= next);
             return Some(end.map_or((next, Alarm::Retransmit), |end| (end, Alarm::GiveUp)));
         }
         let first_probe = self.heard + idle?;
@@ -141,7 +140,7 @@ mod tests {
         let options = TimerOptions { user_timeout: Some(Span::from_millis(300)), ..TimerOptions::default() };
         let mut timers = TcpTimers::new(at(0));
         timers.hear(at(0));
-        timers.adapt_to(Span::from_millis(usual));
+        timers.adapt_to(Span::from_millis(usual), TcpSchedule::default());
         for (time, round_trip) in sends {
             timers.send(at(*time), round_trip.map(Span::from_millis));
         }
@@ -157,6 +156,21 @@ mod tests {
     fn a_user_time_out_fires_for_a_sudden_delay_and_not_for_a_steady_one() {
         assert_eq!(end(0, &[(0, Some(800))]), Some(at(500)));
         assert_eq!(end(800, &[(0, Some(800))]), None);
+    }
+
+    #[test]
+    fn unacknowledged_bytes_are_sent_again_on_the_schedule_of_the_plan() {
+        let options = TimerOptions { user_timeout: Some(Span::from_secs(60)), ..TimerOptions::default() };
+        for (is_like_linux, expected) in [(true, [200, 400, 800, 1_600]), (false, [200, 600, 1_400, 3_000])] {
+            let mut timers = TcpTimers::new(at(0));
+            timers.hear(at(0));
+            timers.adapt_to(Span::ZERO, TcpSchedule { is_like_linux, ..TcpSchedule::default() });
+            timers.send(at(0), None);
+            for time in expected.map(at) {
+                assert_eq!(timers.deadline(options), Some(time));
+                assert_eq!(timers.fire(time, options, None), Some(Alarm::Retransmit));
+            }
+        }
     }
 
     #[test]

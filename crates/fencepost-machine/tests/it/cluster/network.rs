@@ -154,13 +154,13 @@ create_connection(('silent', 80)).send(b'hi'), show('connected')";
 
 #[test]
 #[ignore = "needs tracing, python3"]
-fn a_connect_without_an_answer_ends_after_127_seconds() {
+fn a_connect_without_an_answer_ends_after_131_seconds() {
     let mut world = World::new(1, &["client", "silent"]);
     let script = "print(os.strerror(socket().connect_ex(('silent', 80))))";
     let (machine, clocks) = (world.machines[0], |mono| ClockReading { mono, wall: 0 });
     world.cluster.start(machine, &python(script), clocks(0)).unwrap();
-    assert_eq!(world.cluster.next_deadline(machine), Some(127 * SECOND));
-    let outputs = world.cluster.step(machine, clocks(127 * SECOND), MachineInput::Time).unwrap();
+    assert_eq!(world.cluster.next_deadline(machine), Some(131 * SECOND));
+    let outputs = world.cluster.step(machine, clocks(131 * SECOND), MachineInput::Time).unwrap();
     assert!(outputs.contains(&MachineOutput::Line("Connection timed out".into())), "{outputs:?}");
 }
 
