@@ -8,7 +8,7 @@ use fencepost_model::{Mono, Refusal, Span};
 pub(crate) async fn pause_before_retry(env: &impl Env, (least, most): (Span, Span), until: Mono) -> bool {
     let next = env.mono() + env.random_span(least, most);
     if next < until {
-        env.sleep_until(next).await;
+        env.sleep_until_retry(next).await;
     }
     next < until
 }
@@ -29,7 +29,7 @@ pub(crate) async fn repeat_attempts<T>(
         if next >= until {
             return Acquired::Refused(refusal);
         }
-        env.sleep_until(next).await;
+        env.sleep_until_retry(next).await;
     }
 }
 

@@ -26,6 +26,10 @@ pub struct Rules {
     pub site_claims: Vec<(Site, Claim)>,
     /// The bounds for progress that the lock promises; `None` if it promises none.
     pub bounds: Option<Bounds>,
+    /// The longest time for which the simulator postpones polls and heartbeats. A client can be that late in noticing
+    /// an expiry, so `bounds` include it.
+    #[doc(hidden)]
+    pub longest_idle: Span,
     /// The scenario's bound for progress, used if the lock gives none.
     pub progress_bound: Span,
     pub features: Features,
@@ -56,6 +60,13 @@ const TAIL_SLACK: Span = Span::from_secs(1);
 /// message may also need a disk sync.
 pub(crate) const MESSAGES_PER_CALL: u64 = 6;
 
+/// A sixteenth of the time in which a dead holder loses the lock; zero unless the plan skips idle time.
+fn longest_idle(descriptor: &Descriptor, plan: &Plan) -> Span {
+    let bounds = (descriptor.bounds)(&plan.variant.settings);
+    let takeover = bounds.map_or(plan.progress_bound, |bounds| bounds.dead_holder);
+    if plan.workload.skips_idle { Span(takeover.0 / 16) } else { Span::ZERO }
+}
+
 impl Rules {
     /// Creates the rules for a plan of this system.
     ///
@@ -69,7 +80,12 @@ impl Rules {
     pub fn of_kind(kind: LockKind, descriptor: &Descriptor, plan: &Plan) -> Rules {
         let settings = &plan.variant.settings;
         let context = ClaimContext { settings, gate: plan.variant.gate, workload: &plan.workload };
-        let bounds = (descriptor.bounds)(settings);
+        let longest_idle = longest_idle(descriptor, plan);
+        let bounds = (descriptor.bounds)(settings).map(|bounds| Bounds {
+            dead_holder: bounds.dead_holder + longest_idle,
+            orphan: bounds.orphan + longest_idle,
+            ..bounds
+        });
         let mut claims = descriptor.claims_for(&context);
         if bounds.is_none() {
             claims.retain(|claim| claim.property != property_name::PROGRESS);
@@ -122,6 +138,7 @@ impl Rules {
             site_claims: sites.flat_map(of_site).collect(),
             claims,
             bounds,
+            longest_idle,
             // The lease of a dead holder cannot be seen in such servers, so the bound has to include it.
             progress_bound: plan.progress_bound + unseen_lease,
             is_real,
@@ -209,6 +226,7 @@ impl Default for Rules {
             claims: Vec::new(),
             site_claims: Vec::new(),
             bounds: None,
+            longest_idle: Span::ZERO,
             quorum_replicas: 0,
             progress_bound: Span::from_secs(60),
             features: Features::default(),

@@ -147,6 +147,9 @@ pub struct WorkloadPlan {
     pub datagrams: bool,
     /// The interval at which a holder extends its lease, if the lock can do that; `None` for never.
     pub extend_every: Option<Span>,
+    /// Whether polls and heartbeats become rare while nothing else happens.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub skips_idle: bool,
 }
 
 /// The defaults of `[workload]` in scenario files. The workload's name is left empty.
@@ -170,6 +173,7 @@ impl Default for WorkloadPlan {
             ask_status: 0,
             datagrams: false,
             extend_every: None,
+            skips_idle: false,
         }
     }
 }

@@ -65,6 +65,8 @@ pub use invariant::ReportedState;
 pub use machine::{DeathCause, Disk, EPOCH, MachineClock};
 pub use memory::RunAllocator;
 pub use network::LinkId;
+#[doc(hidden)]
+pub use observer::OUTLINE_LIMIT;
 pub use observer::{BranchResult, FaultPlaceListing};
 pub use projection::{NoProjection, Projection, TenureChange, WallClocks};
 pub use result::RunResult;

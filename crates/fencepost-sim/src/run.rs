@@ -146,6 +146,9 @@ fn run_at(
     }
     let tasks = world.close();
     let mut result = conclude(&mut shared.state.borrow_mut(), end?);
+    if shared.state.borrow().is_too_long() {
+        make_unclear(&mut result.judgement, &UnclearReason::TailCutShort);
+    }
     let not_simulated = shared.state.borrow_mut().doubt.take().map(UnclearReason::NotSimulated);
     if let Some(reason) = not_simulated.or_else(|| inputs.real?.doubt(&result.fault_outcomes)) {
         make_unclear(&mut result.judgement, &reason);
@@ -213,7 +216,11 @@ impl RunInputs<'_> {
             let judge = Judge::with(roster, rules, properties);
             Box::new(if options.measure { judge.with_measures() } else { judge })
         });
-        EventLog::new(judge, options.record).comparing(options.compare).listing(options.places)
+        let log = EventLog::new(judge, options.record).comparing(options.compare).listing(options.places);
+        match self.topology.is_outlined {
+            true => log.outlining(),
+            false => log.following_news(self.plan.workload.skips_idle),
+        }
     }
 
     /// Starts the owners in a client process.

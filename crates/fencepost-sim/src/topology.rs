@@ -25,6 +25,7 @@ pub struct Topology {
     pub(crate) workload: Arc<WorkloadPlan>,
     /// Lock names, indexed by [`LockId`](fencepost_model::LockId).
     pub(crate) names: Arc<[Arc<str>]>,
+    pub(crate) is_outlined: bool,
 }
 
 impl Topology {
@@ -38,7 +39,15 @@ impl Topology {
             workload: Arc::new(plan.workload.clone()),
             names: roster.locks.iter().map(|lock| lock.name.clone()).collect(),
             roster: Arc::new(roster),
+            is_outlined: false,
         }
+    }
+
+    /// Makes runs keep an outline, whose size hardly depends on their length. Its history has the changes of grants and
+    /// the events that do not just repeat. Its places leave out those of servers that have long been undisturbed.
+    #[doc(hidden)]
+    pub fn outlined(self) -> Topology {
+        Topology { is_outlined: true, ..self }
     }
 
     pub fn rules(&self) -> &Arc<Rules> {

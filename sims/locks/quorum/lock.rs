@@ -164,7 +164,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
                 self.interrupted.borrow_mut().insert(proposals.key.clone(), back_off);
                 return Err(last.refusal());
             }
-            self.env.sleep_until(back_off.until).await;
+            self.env.sleep_until_retry(back_off.until).await;
             let Err(failure) = self.read_if_free(proposals).await else { return Ok(()) };
             back_off =
                 self.back_off(if matches!(failure, Failure::Held { .. }) { 0 } else { back_off.failures });

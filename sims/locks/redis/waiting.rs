@@ -19,7 +19,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// contenders do not retry in lockstep.
     async fn pause(&self, ask: &AcquireRequest) {
         let next = self.env.mono() + self.env.random_span(self.settings.retry_min, self.settings.retry_max);
-        self.env.sleep_until(next.min(ask.wait_until)).await;
+        self.env.sleep_until_retry(next.min(ask.wait_until)).await;
     }
 }
 

@@ -279,7 +279,7 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
                     _ => Acquired::Refused(Refusal::NoMajority),
                 };
             }
-            self.env.sleep_until(self.next_try(began).min(ask.wait_until)).await;
+            self.env.sleep_until_retry(self.next_try(began).min(ask.wait_until)).await;
         }
     }
 

@@ -147,7 +147,7 @@ impl Lock for TableLock {
             if next >= ask.wait_until {
                 return Acquired::Refused(Refusal::TimedOut);
             }
-            env.sleep_until(next).await;
+            env.sleep_until_retry(next).await;
         }
     }
 

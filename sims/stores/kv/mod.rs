@@ -45,7 +45,7 @@ mod sim_port;
 mod subscriptions;
 
 #[cfg(feature = "simulator")]
-pub(super) use server::arm;
+pub(super) use server::{arm, next_beat};
 #[cfg(feature = "simulator")]
 pub(crate) use {failover_client::LOOKUP_INTERVAL, server::KvDefects};
 #[cfg(feature = "simulator")]

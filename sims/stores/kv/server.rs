@@ -314,7 +314,8 @@ impl KvServer {
             // is still removed on access.
             let lives = self.keys.next_expiry().unwrap_or_default() - world.wall().as_millis();
             let cycles = if lives > LONG_LIFE { lives as u64 / 100_000 } else { 1 };
-            arm(world, CYCLE.saturating_mul(cycles), CYCLE_TIMER);
+            let at = next_beat(world, CYCLE.saturating_mul(cycles));
+            world.repeating_timer(at, CYCLE_TIMER, CYCLE);
         }
     }
 
@@ -343,8 +344,14 @@ fn reply(world: &mut ServerContext<'_>, to: &ReplyTo, answer: Answer) {
 /// Sets a periodic timer to fire at the next multiple of `every` on the monotonic clock. Missed ticks are
 /// skipped.
 pub(crate) fn arm(world: &mut ServerContext<'_>, every: Span, timer: u32) {
+    let at = next_beat(world, every);
+    world.timer(at, timer);
+}
+
+/// The next multiple of `every` on the monotonic clock.
+pub(crate) fn next_beat(world: &mut ServerContext<'_>, every: Span) -> Mono {
     let beat = world.mono().0 / every.0 + 1;
-    world.timer(Mono(beat * every.0), timer);
+    Mono(beat * every.0)
 }
 
 impl Server for KvServer {

@@ -13,7 +13,7 @@ use super::sessions::Sessions;
 use super::storage::LogStorage;
 use super::{LogSettings, ProtocolDefects, ReadMode, StateMachine, to_bytes};
 use super::{journal, promises};
-use crate::stores::kv::arm;
+use crate::stores::kv::{arm, next_beat};
 use fencepost_model::{Digest, LogChange, Mono, Plan, ProcessId};
 use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use raft::Ready;
@@ -22,6 +22,8 @@ use std::any::Any;
 use std::collections::{BTreeMap, VecDeque};
 
 const TICK: u32 = 0;
+/// The time of a watch is over. Only needed if ticks can be late.
+const WATCH_ENDS: u32 = 1;
 
 enum Input<M: StateMachine> {
     Client(ReplyTo, LogRequestOf<M>),
@@ -192,7 +194,11 @@ impl<M: StateMachine> LogServer<M> {
         if let Some(deadline) = self.machine.deadline_restarted_by(&watch) {
             self.leading.deadlines.restart(deadline, now);
         }
-        self.leading.add_watch(from, watch, now + self.settings.watch_timeout);
+        let until = now + self.settings.watch_timeout;
+        self.leading.add_watch(from, watch, until);
+        if world.skips_idle() {
+            world.timer(until, WATCH_ENDS);
+        }
     }
 
     fn redirect(&mut self, world: &mut ServerContext<'_>, from: &ReplyTo) {
@@ -439,8 +445,20 @@ impl<M: StateMachine> Server for LogServer<M> {
         self.receive(world, input);
     }
 
-    fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
-        arm(world, self.settings.tick(), TICK);
+    fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
+        if timer == WATCH_ENDS {
+            if self.writing.is_none() {
+                self.process_pending(world);
+            }
+            return;
+        }
+        let at = next_beat(world, self.settings.tick());
+        if self.raft_node().leader() == 0 {
+            world.timer(at, TICK);
+        } else {
+            // Within two election time-outs, a member that has lost its leader has noticed that.
+            world.repeating_timer(at, TICK, self.settings.election_timeout.saturating_mul(3));
+        }
         self.receive(world, Input::Tick);
     }
 

@@ -70,6 +70,7 @@ fn preparation(path: &str) -> &'static [(&'static str, &'static str)] {
         "variant.it.gate" | "expect.may-break" => {
             &[("workload.obeys-deadline", "false"), ("workload.hold", "'2s'")]
         }
+        "workload.skip-idle" => &[("variant.it.settings.ttl", "'30s'"), ("workload.hold", "'9s'")],
         "fault.skew.by" => &[("variant.it", BY_CLIENT_CLOCKS), ("fault.skew.who", "'c1'")],
         _ if is_about_files(path) => {
             &[("variant.it", "{ lock = 'with-files' }"), ("workload.hold", "'100ms'"), ("length", "'2s'")]
@@ -128,7 +129,7 @@ fn values(path: &str) -> [&'static str; 2] {
         (_, "event") => ["'acquired'", "'released'"],
         (_, "kind" | "message") => ["'read'", "'write'"],
         (_, "direction") => ["'to'", "'from'"],
-        (_, "ordered" | "obeys-deadline" | "background") => ["false", "true"],
+        (_, "ordered" | "obeys-deadline" | "skip-idle" | "background") => ["false", "true"],
         (_, "readers" | "ask-status" | "rate") => ["'10%'", "'90%'"],
         (_, "drift" | "ppm") => ["100000", "200000"],
         ("workload.hold.max", _) | (_, "length" | "progress-bound" | "every") => ["'2s'", "'3s'"],

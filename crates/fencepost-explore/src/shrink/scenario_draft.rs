@@ -253,6 +253,7 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
         ("workload", "ordered", (work.ordered != usual.ordered).then(|| work.ordered.into())),
         ("workload", "readers", (work.readers != usual.readers).then(|| share(work.readers))),
         ("workload", "ask-status", (work.ask_status != usual.ask_status).then(|| share(work.ask_status))),
+        ("workload", "skip-idle", (work.skips_idle != usual.skips_idle).then(|| work.skips_idle.into())),
         ("workload", "transport", (work.datagrams && !usual.datagrams).then(|| "datagram".into())),
         (
             "workload",

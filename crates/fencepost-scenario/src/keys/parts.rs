@@ -153,6 +153,7 @@ pub const WORKLOAD: TableSpec = TableSpec {
         key("obeys-deadline", Flag, "true", "whether an owner checks its deadline before it writes"),
         key("extend-every", POSITIVE_TIME, "never", "how often to extend the lease, if the lock can"),
         key("ask-status", Rate, "0%", "how often an owner asks for the status of the lock"),
+        key("skip-idle", Flag, "false", "whether polls and heartbeats become rare while nothing else happens"),
         key("transport", Word(WordKind::Transport), "stream", "how messages reach the resource"),
     ],
 };

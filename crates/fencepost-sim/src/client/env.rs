@@ -172,7 +172,11 @@ impl Env for SimEnv {
     }
 
     fn sleep_until(&self, at: Mono) -> impl Future<Output = ()> + 'static {
-        Sleep { env: self.clone(), at, wait: None }
+        Sleep { env: self.clone(), at, wait: None, is_before_retry: false }
+    }
+
+    fn sleep_until_retry(&self, at: Mono) -> impl Future<Output = ()> + 'static {
+        Sleep { env: self.clone(), at, wait: None, is_before_retry: true }
     }
 
     fn spawn(&self, task: impl Future<Output = ()> + 'static) -> SimTask {
@@ -185,11 +189,12 @@ struct Sleep {
     env: SimEnv,
     at: Mono,
     wait: Option<Rc<Wait>>,
+    is_before_retry: bool,
 }
 
 impl Sleep {
     fn start_or_continue(&mut self, context: &Context<'_>) -> Poll<()> {
-        let Sleep { env, at, wait } = self;
+        let Sleep { env, at, wait, is_before_retry } = self;
         if wait.is_none() && env.mono() >= *at {
             return Poll::Ready(());
         }
@@ -201,7 +206,11 @@ impl Sleep {
                 let new = Rc::<Wait>::default();
                 new.register(context);
                 *wait = Some(new.clone());
-                state.set_timer(env.process, *at, TimerAction::Sleep(new));
+                if *is_before_retry && state.idle.is_allowed() {
+                    state.set_retry_timer(env.process, *at, new);
+                } else {
+                    state.set_timer(env.process, *at, TimerAction::Sleep(new));
+                }
             }
         }
         Poll::Pending

@@ -3,7 +3,7 @@
 
 use super::point::AtPoint;
 use crate::world::{ScheduledStep, WorldState};
-use fencepost_model::{Digest, Fault, Instant, OwnerId, PointKind, ProcessId, Span};
+use fencepost_model::{Digest, Fault, Instant, OwnerId, PointKind, ProcessId, ProcessRole, Span};
 use std::hash::Hash;
 
 /// A place in a run where a fault could be injected.
@@ -99,6 +99,15 @@ impl WorldState {
 
     /// Records a place where a fault could be injected.
     pub(super) fn list_place(&mut self, what: FaultPlaceKind) {
+        let is_client = |process: ProcessId| self.machines[process].role == ProcessRole::Client;
+        let involves_client = match what {
+            FaultPlaceKind::Point { process, owner, .. } => is_client(process) || owner.is_some(),
+            FaultPlaceKind::Sent { source, target, .. } => is_client(source) || is_client(target),
+        };
+        let listed = self.faults.places.as_ref().map_or(0, Vec::len);
+        if !self.observer.log.keeps_place(involves_client, listed) {
+            return;
+        }
         let mut state = 0;
         if self.observer.log.digests_states() {
             // Add the injection point itself to the state digest: two points at the same instant may differ

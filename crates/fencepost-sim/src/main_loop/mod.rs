@@ -66,6 +66,9 @@ impl<'a> World<'a> {
             if state.steps >= steps {
                 return None;
             }
+            if state.idle.has_postponed_timers() {
+                state.resume_if_due();
+            }
             let Some(at) = state.queue.next_at() else { return Some(EndOfRun::Complete) };
             if state.observer.next_at() <= at {
                 // Report expired leases and deadlines first. They may trigger a fault that is due before this

@@ -47,7 +47,7 @@ impl Servers {
             ScheduledStep::GiveUp(connection) => state.give_up(connection),
             ScheduledStep::GiveUpConnect(connection) => state.give_up_connect(connection),
             ScheduledStep::CalmTail => state.begin_tail(),
-            ScheduledStep::End => {}
+            ScheduledStep::IdleEnds | ScheduledStep::End => {}
         }
     }
 

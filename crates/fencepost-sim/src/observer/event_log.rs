@@ -3,8 +3,9 @@
 
 use super::behaviour::Behaviour;
 use super::event_digest::EventDigest;
+use super::news::News;
 use fencepost_check::Judge;
-use fencepost_model::{Digest, EndOfRun, Event, EventKind, Instant, Span, TraceEvent, WorldEvent};
+use fencepost_model::{Digest, EndOfRun, Event, EventKind, Instant, OwnerId, Span, TraceEvent, WorldEvent};
 use std::hash::{Hash, Hasher};
 
 /// Whether a run lists the places where a fault could be injected.
@@ -32,6 +33,11 @@ pub struct BranchResult {
     pub all_hold: bool,
 }
 
+/// The number of places after each news that an outline lists for servers.
+const PLACES_AFTER_NEWS: u32 = 96;
+/// The number of places, and of changes of grants, at which an outline is full.
+pub const OUTLINE_LIMIT: usize = 500_000;
+
 pub(crate) struct EventLog {
     judge: Option<Box<Judge>>,
     history: Option<Vec<Event>>,
@@ -48,6 +54,10 @@ pub(crate) struct EventLog {
     count: u64,
     /// Whether the run is recorded or lists the places where a fault could be injected.
     is_detailed: bool,
+    /// `None` unless the run skips idle time or keeps an outline.
+    news: Option<News>,
+    is_outline: bool,
+    places_since_news: u32,
 }
 
 impl EventLog {
@@ -64,7 +74,35 @@ impl EventLog {
             behaviour: None,
             count: 0,
             is_detailed: record,
+            news: None,
+            is_outline: false,
+            places_since_news: 0,
         }
+    }
+
+    pub fn following_news(self, follows: bool) -> EventLog {
+        EventLog { news: follows.then(News::default), ..self }
+    }
+
+    /// See [`Topology::outlined`](crate::Topology::outlined).
+    pub fn outlining(self) -> EventLog {
+        EventLog { history: Some(Vec::new()), is_outline: true, ..self.following_news(true) }
+    }
+
+    pub fn last_news(&self) -> Instant {
+        self.news.as_ref().map_or(Instant::NEVER, |news| news.last)
+    }
+
+    /// The owners that work under a lock. Empty unless the log follows the news.
+    pub fn holders(&self) -> &[OwnerId] {
+        self.news.as_ref().map_or(&[], |news| &news.holders)
+    }
+
+    /// Whether a place is kept, after this many others.
+    pub fn keeps_place(&mut self, involves_client: bool, listed: usize) -> bool {
+        self.places_since_news = self.places_since_news.saturating_add(1);
+        let is_wanted = involves_client || self.places_since_news <= PLACES_AFTER_NEWS;
+        !self.is_outline || is_wanted && listed < OUTLINE_LIMIT
     }
 
     /// If `compares` is set, makes the log also collect a summary of the run, for comparison with other runs.
@@ -97,8 +135,25 @@ impl EventLog {
                 behaviour.observe(&event.kind, judge.state());
             }
         }
-        if self.is_detailed {
+        if self.news.is_some() {
+            self.follow_news(event);
+        }
+        if self.is_detailed && !self.is_outline {
             self.keep_details(event);
+        }
+    }
+
+    #[inline(never)]
+    fn follow_news(&mut self, event: &Event) {
+        let is_news = self.news.as_mut().is_some_and(|news| news.observe(event));
+        if is_news {
+            self.places_since_news = 0;
+        }
+        if let Some(outline) = self.history.as_mut().filter(|_| self.is_outline) {
+            let changes_grant = matches!(event.kind, EventKind::Tenure(_));
+            if (is_news || changes_grant) && outline.len() < OUTLINE_LIMIT {
+                outline.push(event.clone());
+            }
         }
     }
 
@@ -135,7 +190,7 @@ impl EventLog {
     /// events, so recording does not change the run.
     #[inline]
     pub fn trace(&mut self, at: Instant, event: impl FnOnce() -> TraceEvent) {
-        if self.is_detailed {
+        if self.is_detailed && !self.is_outline {
             self.record_trace(at, event());
         }
     }

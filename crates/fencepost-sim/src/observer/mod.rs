@@ -8,11 +8,12 @@
 mod behaviour;
 mod event_digest;
 mod event_log;
+mod news;
 mod tenures;
 mod trigger;
 
 pub(crate) use event_log::EventLog;
-pub use event_log::{BranchResult, FaultPlaceListing};
+pub use event_log::{BranchResult, FaultPlaceListing, OUTLINE_LIMIT};
 pub(crate) use tenures::Tenures;
 
 use crate::exchange::Requester;

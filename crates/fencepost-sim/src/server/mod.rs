@@ -13,7 +13,7 @@ use crate::exchange::{ReplyTo, Requester};
 use crate::machine::{DeathCause, Disk, TimerAction, machine_of};
 use crate::network::{Body, Datagram, LinkId};
 use crate::world::WorldState;
-use fencepost_model::{EventKind, Instant, LogChange, Mono, ProcessId, RowChange, StoreEvent, Wall};
+use fencepost_model::{EventKind, Instant, LogChange, Mono, ProcessId, RowChange, Span, StoreEvent, Wall};
 use std::any::Any;
 use std::sync::Arc;
 
@@ -106,6 +106,19 @@ impl<'a> ServerContext<'a> {
     /// Sets a timer: [`Server::timer`] is called when the machine's monotonic clock reads `at`.
     pub fn timer(&mut self, at: Mono, timer: u32) {
         self.state.set_timer(self.process, at, TimerAction::Server(timer));
+    }
+
+    /// Like [`timer`](Self::timer), for a heartbeat. If the plan skips idle time, the timer can be late once nothing has
+    /// happened for `settles_in`. All such timers wait together, so no server misses the heartbeats of another.
+    #[doc(hidden)]
+    pub fn repeating_timer(&mut self, at: Mono, timer: u32, settles_in: Span) {
+        self.state.set_repeating_timer(self.process, at, TimerAction::Server(timer), settles_in);
+    }
+
+    /// Whether a [`repeating_timer`](Self::repeating_timer) can be late in this run.
+    #[doc(hidden)]
+    pub fn skips_idle(&self) -> bool {
+        self.state.idle.is_allowed()
     }
 
     pub fn disk(&mut self) -> &mut Disk {

@@ -11,6 +11,7 @@
 
 mod buffers;
 mod datagrams;
+mod idle;
 mod lifecycle;
 mod links;
 mod queue;

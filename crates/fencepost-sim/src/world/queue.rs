@@ -37,6 +37,8 @@ pub(crate) enum ScheduledStep {
     },
     /// Checks whether a stream has been retransmitting for too long.
     GiveUp(ConnectionId),
+    /// An idle period ends, unless news has ended it before.
+    IdleEnds,
     CalmTail,
     /// The end of the run.
     End,

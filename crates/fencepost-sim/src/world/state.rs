@@ -1,6 +1,7 @@
 //! The state of the simulated world. Servers and tasks are kept outside, so that they can be given
 //! access to it.
 
+use super::idle::Idle;
 use super::server_reports::Reports;
 use super::service_grants::ServiceState;
 use super::{Queue, ScheduledStep, WorldBuffers};
@@ -48,6 +49,7 @@ pub(crate) struct WorldState {
     pub network: Network,
     pub faults: Faults,
     pub observer: Observer,
+    pub idle: Idle,
     /// Notifications that are due at this instant, in order.
     pub notifications: VecDeque<Notification>,
     pub budget: Budget,
@@ -103,6 +105,7 @@ impl WorldState {
             network,
             faults,
             observer: Observer::new(tenures, log, projection, &topology.rules, roster, plan),
+            idle: Idle::of(&topology.rules),
             notifications: VecDeque::new(),
             budget: plan.budget,
             steps: 0,
@@ -261,9 +264,20 @@ impl WorldState {
         self.doubt.get_or_insert_with(|| reason.to_owned());
     }
 
+    /// Whether the run has used up an ample budget of steps only by lasting long. That is no fault of the lock.
+    pub fn is_too_long(&self) -> bool {
+        const ORDINARY_STEPS_PER_MILLISECOND: u64 = 10;
+        let ordinary = self.now.since(Instant::START).as_millis() * ORDINARY_STEPS_PER_MILLISECOND;
+        let is_ample = self.budget.steps >= Budget::default().steps;
+        is_ample && self.steps > self.budget.steps && self.steps <= ordinary
+    }
+
     /// Reports as misbehaviour that the run has exceeded its limit on steps or on bytes in flight.
     #[cold]
     pub fn report_flood(&mut self) {
+        if self.is_too_long() {
+            return;
+        }
         let (steps, bytes, now) = (self.steps, self.network.bytes, self.now.in_seconds());
         self.misbehaved(
             None,

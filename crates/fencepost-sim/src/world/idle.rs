@@ -1,0 +1,150 @@
+//! Skips polls and heartbeats while nothing else happens, so that a long lease costs little more than a short one.
+//!
+//! Once a run has had no news for a while, an *idle period* begins. Repeating timers wait until it ends, which is at the
+//! next news, or shortly before the next step of a holder or a fault. So a rival still asks at every moment that
+//! matters. Only plans with `skip-idle` have idle periods.
+
+use super::{ScheduledStep, WorldState};
+use crate::exchange::Wait;
+use crate::machine::TimerAction;
+use fencepost_check::Rules;
+use fencepost_model::{Instant, Mono, ProcessId, Span};
+use std::rc::Rc;
+
+/// An idle period is this many times shorter than the quiet time before it, in case something is about to happen
+/// unannounced.
+const QUIET_PER_PERIOD: u64 = 4;
+
+#[derive(Default)]
+pub(crate) struct Idle {
+    /// The length of the longest idle period; zero if the plan has none.
+    longest: Span,
+    /// The longest time for the messages of one call.
+    call_time: Span,
+    began: Instant,
+    /// The end of the current period, or of the last one.
+    ends: Instant,
+    postponed: Vec<PostponedTimer>,
+}
+
+struct PostponedTimer {
+    process: ProcessId,
+    incarnation: u16,
+    at: Mono,
+    action: TimerAction,
+}
+
+impl Idle {
+    pub fn of(rules: &Rules) -> Idle {
+        Idle { longest: rules.longest_idle, call_time: rules.call_time, ..Idle::default() }
+    }
+
+    #[inline(always)]
+    pub fn is_allowed(&self) -> bool {
+        self.longest > Span::ZERO
+    }
+
+    #[inline(always)]
+    pub fn has_postponed_timers(&self) -> bool {
+        !self.postponed.is_empty()
+    }
+}
+
+impl WorldState {
+    /// Sets a timer that an idle period may postpone, once there has been no news for `settles_in` and two calls.
+    /// Returns whether it was postponed.
+    pub fn set_repeating_timer(
+        &mut self,
+        process: ProcessId,
+        at: Mono,
+        action: TimerAction,
+        settles_in: Span,
+    ) -> bool {
+        let is_postponed = self.idle.is_allowed() && self.is_idle_at(process, at, settles_in);
+        if is_postponed {
+            let incarnation = self.machines[process].incarnation;
+            self.idle.postponed.push(PostponedTimer { process, incarnation, at, action });
+        } else {
+            self.set_timer(process, at, action);
+        }
+        is_postponed
+    }
+
+    /// Ends a pause between two attempts of an acquire. However long the idle period is, there is time for a last
+    /// attempt before the caller's patience ends.
+    #[inline(never)]
+    pub fn set_retry_timer(&mut self, process: ProcessId, at: Mono, wait: Rc<Wait>) {
+        let call = self.clients.running_owner().and_then(|it| self.clients.owners[it.index()].open_call);
+        let waited = call.map_or(Span::LONGEST, |(.., since)| self.now.since(since));
+        let pause = at.since(self.machines.clock_of(process).mono(self.now));
+        let spare = self.plan.workload.patience.saturating_sub(waited + pause.saturating_mul(2));
+        if spare == Span::ZERO {
+            self.set_timer(process, at, TimerAction::Sleep(wait));
+        } else if self.set_repeating_timer(process, at, TimerAction::Sleep(wait.clone()), pause.saturating_mul(4))
+            && spare < self.idle.longest
+        {
+            self.set_timer(process, at + spare, TimerAction::Sleep(wait));
+        }
+    }
+
+    /// Whether this reading of a clock lies in an idle period. Begins one if the run is ready for it.
+    fn is_idle_at(&mut self, process: ProcessId, at: Mono, settles_in: Span) -> bool {
+        let Some(due) = self.machines.clock_of(process).when_mono(at) else { return false };
+        let last_news = self.observer.log.last_news();
+        let quiet = self.now.since(last_news);
+        let two_calls = self.idle.call_time.saturating_mul(2);
+        if quiet < settles_in + two_calls {
+            return false;
+        }
+        if self.idle.ends <= self.now || self.idle.began <= last_news {
+            // Before the next step there has to be time for two attempts, and for the winner's read.
+            let lead = due.since(self.now).saturating_mul(2) + two_calls;
+            let until_next = self.next_announced_step().since(self.now).saturating_sub(lead);
+            let ends = self.now + until_next.min(Span(quiet.0 / QUIET_PER_PERIOD)).min(self.idle.longest);
+            if ends <= due {
+                return false;
+            }
+            (self.idle.began, self.idle.ends) = (self.now, ends);
+            self.queue.push(ends, ScheduledStep::IdleEnds);
+        }
+        due < self.idle.ends
+    }
+
+    /// The next time at which a fault, a late message, an expiry or a holder is known to act.
+    fn next_announced_step(&mut self) -> Instant {
+        let is_announced = |(at, step): &(Instant, &ScheduledStep)| match step {
+            ScheduledStep::Fire(_)
+            | ScheduledStep::Heal(_)
+            | ScheduledStep::Flap(_)
+            | ScheduledStep::Restart { .. } => true,
+            ScheduledStep::Deliver(message) => at.since(message.sent) > self.idle.call_time,
+            // A datagram that is this far from its arrival was delayed by a fault.
+            ScheduledStep::Datagram(_) => at.since(self.now) > self.idle.call_time,
+            _ => false,
+        };
+        let scheduled = self.queue.in_order().find(is_announced).map_or(Instant::NEVER, |(at, _)| at);
+        let mut next = scheduled.min(self.observer.next_at());
+        for owner in self.observer.log.holders() {
+            let process = self.clients.owners[owner.index()].process;
+            let timer = self.machines[process].timers.next();
+            let due = timer.and_then(|at| self.machines.clock_of(process).when_mono(at));
+            // The timers of a stopped process are overdue. They wait for the end of its fault.
+            next = due.filter(|due| *due > self.now).map_or(next, |due| due.min(next));
+        }
+        next
+    }
+
+    /// Sets the postponed timers if the idle period is over, or if there was news in it.
+    #[cold]
+    pub fn resume_if_due(&mut self) {
+        if self.now < self.idle.ends && self.observer.log.last_news() < self.idle.began {
+            return;
+        }
+        self.idle.ends = self.now;
+        for PostponedTimer { process, incarnation, at, action } in std::mem::take(&mut self.idle.postponed) {
+            if self.machines[process].alive && self.machines[process].incarnation == incarnation {
+                self.set_timer(process, at, action);
+            }
+        }
+    }
+}
