@@ -8,6 +8,7 @@ mod connections;
 mod contact;
 pub mod determinism;
 mod faults;
+mod idle;
 mod links;
 mod provider;
 mod restarts;

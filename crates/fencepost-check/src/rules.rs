@@ -60,11 +60,11 @@ const TAIL_SLACK: Span = Span::from_secs(1);
 /// message may also need a disk sync.
 pub(crate) const MESSAGES_PER_CALL: u64 = 6;
 
-/// A sixteenth of the time in which a dead holder loses the lock; zero unless the plan skips idle time.
+/// An eighth of the time in which a dead holder loses the lock; zero unless the plan skips idle time.
 fn longest_idle(descriptor: &Descriptor, plan: &Plan) -> Span {
     let bounds = (descriptor.bounds)(&plan.variant.settings);
     let takeover = bounds.map_or(plan.progress_bound, |bounds| bounds.dead_holder);
-    if plan.workload.skips_idle { Span(takeover.0 / 16) } else { Span::ZERO }
+    if plan.workload.skips_idle { Span(takeover.0 / 8) } else { Span::ZERO }
 }
 
 impl Rules {

@@ -39,7 +39,7 @@ pub trait Env: Clone + 'static {
         self.sleep_until(self.mono() + span)
     }
 
-    /// Like [`sleep_until`](Env::sleep_until), for the pause between two attempts of an acquire. In a search, the
+    /// Like [`sleep_until`](Env::sleep_until), for the pause between two attempts of an acquire or a clean-up. In a search, the
     /// simulator lengthens this pause while nothing else happens, which makes long leases much faster to test.
     fn sleep_until_retry(&self, at: Mono) -> impl Future<Output = ()> + 'static {
         self.sleep_until(at)

@@ -150,6 +150,9 @@ pub struct WorkloadPlan {
     /// Whether polls and heartbeats become rare while nothing else happens.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub skips_idle: bool,
+    /// The time before which the last client does not ask for a lock; `None` if it begins with the others.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_arrives: Option<Span>,
 }
 
 /// The defaults of `[workload]` in scenario files. The workload's name is left empty.
@@ -174,6 +177,7 @@ impl Default for WorkloadPlan {
             datagrams: false,
             extend_every: None,
             skips_idle: false,
+            last_arrives: None,
         }
     }
 }

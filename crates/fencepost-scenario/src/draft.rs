@@ -24,10 +24,22 @@ pub(crate) struct Draft {
     pub(crate) progress_bound: Span,
     pub(crate) budget: Budget,
     pub(crate) faults: Vec<FaultDraft>,
+    /// The length and the faults of each variant that has its own, by its name.
+    pub(crate) own_times: BTreeMap<String, (Span, Vec<FaultDraft>)>,
     /// Whether `store` and `node` each mean only the locks that have that role.
     pub(crate) are_roles_exact: bool,
     /// The run of another scenario whose random values this one reuses; `None` if it draws its own.
     pub(crate) drawn_as: Option<DrawnAs>,
+}
+
+impl Draft {
+    pub(crate) fn length_of(&self, variant: &str) -> Span {
+        self.own_times.get(variant).map_or(self.length, |(length, _)| *length)
+    }
+
+    pub(crate) fn faults_of(&self, variant: &str) -> &[FaultDraft] {
+        self.own_times.get(variant).map_or(&self.faults, |(_, faults)| faults)
+    }
 }
 
 /// A fault as the scenario file describes it, before its random values are drawn.

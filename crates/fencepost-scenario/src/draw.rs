@@ -84,7 +84,7 @@ impl Scenario {
             disk: self.draft.disk.clone(),
             workload,
             faults: Vec::new(),
-            length: self.draft.length,
+            length: self.draft.length_of(&variant.name),
             progress_bound: self.draft.progress_bound,
             budget: self.draft.budget,
             overrides: Vec::new(),

@@ -23,7 +23,12 @@ pub(crate) struct FaultDraws<'a> {
 
 impl FaultDraws<'_> {
     pub(crate) fn all(&self) -> Vec<PlannedFault> {
-        self.scenario.draft.faults.iter().flat_map(|draft| self.occurrences(draft)).collect()
+        self.scenario
+            .draft
+            .faults_of(&self.variant.name)
+            .iter()
+            .flat_map(|draft| self.occurrences(draft))
+            .collect()
     }
 
     /// Turns a fault of the file into faults of the plan: one, or several if it repeats.
@@ -58,7 +63,7 @@ impl FaultDraws<'_> {
         for n in 0.. {
             let values = Values { draws: self, draft, n, size_rank: None };
             at += values.time("gap", gap);
-            if at > self.scenario.draft.length {
+            if at > self.scenario.draft.length_of(&self.variant.name) {
                 break;
             }
             let name = format!("{}.{}", draft.place, n + 1);

@@ -31,6 +31,7 @@ impl Conditions {
         let faults =
             (1..).zip(self.faults).map(|(place, (timing, what))| FaultDraft::new(place, timing, what));
         draft.faults = FaultDraft::told_apart(faults.collect());
+        draft.own_times.clear();
         scenario
     }
 }

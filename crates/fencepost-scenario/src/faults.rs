@@ -8,8 +8,9 @@ use crate::servers::THAT_SERVER;
 use crate::target::Targets;
 use crate::target_spec::TargetSpec;
 use crate::timing::{MAX_FAULTS, timing};
-use crate::{Diagnostics, words};
+use crate::{Diagnostics, Variant, words};
 use fencepost_model::{PointKind, Span, TriggerEvent};
+use std::collections::BTreeMap;
 use toml::de::DeValue;
 
 /// Reads all faults of a file. Invalid ones are reported and left out.
@@ -35,6 +36,44 @@ pub(crate) fn faults(
         drafts.push(draft);
     }
     FaultDraft::told_apart(drafts)
+}
+
+/// Reads `length` and `fault` of each variant that has one of them. Its faults have to be those of the file, so that
+/// whatever is said about a fault of the file holds for every variant.
+pub(crate) fn of_variants(
+    top: &Section<'_>,
+    variants: &[Variant],
+    (length_of_file, faults_of_file): (Span, &[FaultDraft]),
+    targets: &Targets,
+    datagrams: bool,
+    errors: &mut Diagnostics,
+) -> BTreeMap<String, (Span, Vec<FaultDraft>)> {
+    let mut all = BTreeMap::new();
+    for Variant { name, .. } in variants {
+        let table = top.get("variant").and_then(|tables| tables.get_ref().get(name.as_str()));
+        let has_own =
+            |table: &&Value<'_>| ["length", "fault"].iter().any(|key| table.get_ref().get(*key).is_some());
+        // After an error, the table's keys might be reported twice.
+        let table = table.filter(has_own).filter(|_| errors.is_empty());
+        let Some(section) = table.and_then(|it| Section::of(&keys::VARIANT, it, errors)) else { continue };
+        let length = section.span("length", errors).unwrap_or(length_of_file);
+        let source = if section.get("fault").is_some() { &section } else { top };
+        let own = faults(source, length, targets, datagrams, errors);
+        let identities = |all: &[FaultDraft]| Vec::from_iter(all.iter().map(|it| it.identity.clone()));
+        if errors.is_empty() && identities(&own) != identities(faults_of_file) {
+            let message = format!("the faults of `{name}` are not those of the file");
+            let help = "repeat each `[[fault]]` of the file in its order, and change only times and sizes";
+            errors.add(
+                "other-faults",
+                section.key_span("fault"),
+                message,
+                "another kind, target or timing",
+                help,
+            );
+        }
+        all.insert(name.clone(), (length, own));
+    }
+    all
 }
 
 /// The kinds of faults in the file, including invalid faults.

@@ -35,6 +35,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let budget = world::budget(top.section("budget", found), found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);
     let faults = faults::faults(&top, header.length, &targets, workload.datagrams, found);
+    let of_file = (header.length, &faults[..]);
+    let own_times = faults::of_variants(&top, &variants.valid, of_file, &targets, workload.datagrams, found);
     let section = top.section("expect", found);
     let kinds = faults::kinds(&top);
     let expect = expect::expect(section, vocabulary, &variants, &kinds, header.within.is_some(), found);
@@ -72,6 +74,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
             progress_bound,
             budget,
             faults,
+            own_times,
             are_roles_exact,
             drawn_as: header.drawn_as,
         },

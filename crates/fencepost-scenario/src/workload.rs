@@ -77,6 +77,7 @@ fn with_overrides(
     set(&mut workload.obeys_deadline, section.flag("obeys-deadline", errors));
     workload.extend_every = section.span("extend-every", errors).or(workload.extend_every);
     set(&mut workload.ask_status, section.rate("ask-status", errors));
+    workload.last_arrives = section.span("last-arrives", errors).or(workload.last_arrives);
     set(&mut workload.skips_idle, section.flag("skip-idle", errors));
     workload
 }

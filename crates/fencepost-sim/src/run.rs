@@ -16,7 +16,7 @@ use crate::world::{ScheduledStep, WorldState};
 use fencepost_check::measure::Measures;
 use fencepost_check::property::CallerLimits;
 use fencepost_check::{Judge, Properties, Rules};
-use fencepost_lock::{Owner, Workload, probe};
+use fencepost_lock::{Env, Owner, Workload, probe};
 use fencepost_model::{
     EndOfRun, FaultKind, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole,
     Roster, Site, Span, UnclearReason,
@@ -242,7 +242,14 @@ impl RunInputs<'_> {
                 env.spawn_task(Some(id), None, Box::pin(probe(owner(), LockId(position as u16))));
             } else {
                 let (work, survivor) = (workload.owner(owner()), owner());
+                let is_last =
+                    plan.clients.last().is_some_and(|it| it.name == topology.roster.process(env.process));
+                let arrives = plan.workload.last_arrives.filter(|_| is_last && env.incarnation == 0);
+                let arrival = arrives.map(|time| Box::pin(env.sleep(time)));
                 let task = async move {
+                    if let Some(arrival) = arrival {
+                        arrival.await;
+                    }
                     work.await;
                     Box::pin(recover(survivor, id)).await;
                 };

@@ -101,7 +101,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
                     Err(Failure::Outbid) => lock.contested.borrow_mut().push(proposals.clone()),
                     Err(_) => {}
                 }
-                lock.env.sleep(lock.pause(failures)).await;
+                lock.env.sleep_until_retry(lock.env.mono() + lock.pause(failures)).await;
             }
         })
     }

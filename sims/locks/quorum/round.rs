@@ -107,7 +107,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
                     if matches!(reply, Reply::Done(_)) || stop.get() {
                         return;
                     }
-                    lock.env.sleep_until(until).await;
+                    lock.env.sleep_until_retry(until).await;
                     if stop.get() {
                         return;
                     }

@@ -112,7 +112,7 @@ impl<E: Env, P: KeyValue> Undo<E, P> {
             {
                 return;
             }
-            self.env.sleep_until(began + gap).await;
+            self.env.sleep_until_retry(began + gap).await;
             gap = gap.saturating_mul(2).min(self.pace.slowest);
         }
     }

@@ -158,7 +158,11 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         loop {
             match self.watch_once(purpose, &watch, until).await {
                 Reply::Done(Some(view)) => return Reply::Done(view),
-                Reply::Done(None) if self.env.mono() < until => {}
+                Reply::Done(None) if self.env.mono() >= until => return Reply::Unknown,
+                Reply::Done(None) if purpose == Purpose::Acquire => {
+                    self.env.sleep_until_retry(self.env.mono()).await
+                }
+                Reply::Done(None) => {}
                 _ => return Reply::Unknown,
             }
         }

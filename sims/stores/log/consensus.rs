@@ -128,6 +128,11 @@ impl Consensus {
         self.node.raft.state == StateRole::Leader
     }
 
+    /// Whether this is a follower whose leader has sent something within so many ticks.
+    pub fn has_heard_from_leader(&self, ticks: usize) -> bool {
+        self.leader() != 0 && self.node.raft.election_elapsed <= ticks
+    }
+
     /// Whether this member is the leader and may serve clients. It must first have applied an entry of its
     /// own term, because only then does it know all committed entries.
     pub fn serves(&self) -> bool {

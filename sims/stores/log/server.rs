@@ -453,11 +453,12 @@ impl<M: StateMachine> Server for LogServer<M> {
             return;
         }
         let at = next_beat(world, self.settings.tick());
-        if self.raft_node().leader() == 0 {
-            world.timer(at, TICK);
+        // Only a member that hears from its leader may skip ticks. The others have to hold an election.
+        let half_timeout = self.settings.election_ticks() / 2;
+        if self.raft_node().leads() || self.raft_node().has_heard_from_leader(half_timeout) {
+            world.repeating_timer(at, TICK, self.settings.election_timeout);
         } else {
-            // Within two election time-outs, a member that has lost its leader has noticed that.
-            world.repeating_timer(at, TICK, self.settings.election_timeout.saturating_mul(3));
+            world.timer(at, TICK);
         }
         self.receive(world, Input::Tick);
     }

@@ -96,6 +96,9 @@ fn values(path: &str) -> [&'static str; 2] {
         ("workload.lock", _) => ["'a'", "'b'"],
         ("workload.locks" | "workload.takes", _) => ["", "['a', 'b']"],
         ("variant.it.workload", _) => ["", "{ hold = '7ms' }"],
+        ("variant.it.fault", _) => {
+            ["", "[{ every = '900ms', partition = { who = 'holder', hold = '1200ms' } }]"]
+        }
         ("fault.at-point.kind", _) => ["'send'", "'deliver'"],
         ("fault.on", _) => ["{ event = 'acquired' }", "{ event = 'released' }"],
         ("fault.at-point", _) => ["{ kind = 'send' }", "{ kind = 'deliver' }"],

@@ -153,7 +153,13 @@ pub const WORKLOAD: TableSpec = TableSpec {
         key("obeys-deadline", Flag, "true", "whether an owner checks its deadline before it writes"),
         key("extend-every", POSITIVE_TIME, "never", "how often to extend the lease, if the lock can"),
         key("ask-status", Rate, "0%", "how often an owner asks for the status of the lock"),
-        key("skip-idle", Flag, "false", "whether polls and heartbeats become rare while nothing else happens"),
+        key("last-arrives", POSITIVE_TIME, "at once", "when the last client begins"),
+        key(
+            "skip-idle",
+            Flag,
+            "false",
+            "whether polls and heartbeats become rare while nothing else happens",
+        ),
         key("transport", Word(WordKind::Transport), "stream", "how messages reach the resource"),
     ],
 };
@@ -174,7 +180,7 @@ pub const BUDGET: TableSpec = TableSpec {
 
 pub const VARIANT: TableSpec = TableSpec {
     name: "[variant.NAME]",
-    about: "A lock to test. All variants of a scenario meet the same clients and faults.",
+    about: "A lock to test. All variants of a scenario meet the same clients and kinds of faults.",
     keys: &[
         key(
             "lock",
@@ -193,6 +199,13 @@ pub const VARIANT: TableSpec = TableSpec {
         ),
         key("commit", Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
         key("workload", Table(&WORKLOAD), ABSENT, "keys of `[workload]` that differ here"),
+        key("length", POSITIVE_TIME, "the file's", "the length of its runs"),
+        key(
+            "fault",
+            Tables(&FAULT),
+            "the file's",
+            "the file's faults in their order, with other times and sizes",
+        ),
     ],
 };
 

@@ -195,7 +195,9 @@ struct Sleep {
 impl Sleep {
     fn start_or_continue(&mut self, context: &Context<'_>) -> Poll<()> {
         let Sleep { env, at, wait, is_before_retry } = self;
-        if wait.is_none() && env.mono() >= *at {
+        // An idle period can lengthen a pause that is already over, such as that after a time-out.
+        let can_lengthen = *is_before_retry && env.shared.state.borrow().idle.is_allowed();
+        if wait.is_none() && env.mono() >= *at && !can_lengthen {
             return Poll::Ready(());
         }
         let state = &mut *env.shared.state.borrow_mut();
@@ -206,7 +208,7 @@ impl Sleep {
                 let new = Rc::<Wait>::default();
                 new.register(context);
                 *wait = Some(new.clone());
-                if *is_before_retry && state.idle.is_allowed() {
+                if can_lengthen {
                     state.set_retry_timer(env.process, *at, new);
                 } else {
                     state.set_timer(env.process, *at, TimerAction::Sleep(new));

@@ -11,10 +11,6 @@ use fencepost_check::Rules;
 use fencepost_model::{Instant, Mono, ProcessId, Span};
 use std::rc::Rc;
 
-/// An idle period is this many times shorter than the quiet time before it, in case something is about to happen
-/// unannounced.
-const QUIET_PER_PERIOD: u64 = 4;
-
 #[derive(Default)]
 pub(crate) struct Idle {
     /// The length of the longest idle period; zero if the plan has none.
@@ -51,7 +47,7 @@ impl Idle {
 }
 
 impl WorldState {
-    /// Sets a timer that an idle period may postpone, once there has been no news for `settles_in` and two calls.
+    /// Sets a timer that an idle period may postpone, once there has been no news for `settles_in` and a call.
     /// Returns whether it was postponed.
     pub fn set_repeating_timer(
         &mut self,
@@ -70,17 +66,23 @@ impl WorldState {
         is_postponed
     }
 
-    /// Ends a pause between two attempts of an acquire. However long the idle period is, there is time for a last
-    /// attempt before the caller's patience ends.
+    /// Ends a pause between two attempts. However long the idle period is, an acquire has time for a last attempt before
+    /// the caller's patience ends.
     #[inline(never)]
     pub fn set_retry_timer(&mut self, process: ProcessId, at: Mono, wait: Rc<Wait>) {
+        let now = self.machines.clock_of(process).mono(self.now);
+        let at = at.max(now);
+        let pause = at.since(now);
         let call = self.clients.running_owner().and_then(|it| self.clients.owners[it.index()].open_call);
-        let waited = call.map_or(Span::LONGEST, |(.., since)| self.now.since(since));
-        let pause = at.since(self.machines.clock_of(process).mono(self.now));
+        let Some((.., since)) = call else {
+            self.set_repeating_timer(process, at, TimerAction::Sleep(wait), pause);
+            return;
+        };
+        let waited = self.now.since(since);
         let spare = self.plan.workload.patience.saturating_sub(waited + pause.saturating_mul(2));
         if spare == Span::ZERO {
             self.set_timer(process, at, TimerAction::Sleep(wait));
-        } else if self.set_repeating_timer(process, at, TimerAction::Sleep(wait.clone()), pause.saturating_mul(4))
+        } else if self.set_repeating_timer(process, at, TimerAction::Sleep(wait.clone()), pause)
             && spare < self.idle.longest
         {
             self.set_timer(process, at + spare, TimerAction::Sleep(wait));
@@ -92,15 +94,15 @@ impl WorldState {
         let Some(due) = self.machines.clock_of(process).when_mono(at) else { return false };
         let last_news = self.observer.log.last_news();
         let quiet = self.now.since(last_news);
-        let two_calls = self.idle.call_time.saturating_mul(2);
-        if quiet < settles_in + two_calls {
+        if quiet < settles_in + self.idle.call_time {
             return false;
         }
         if self.idle.ends <= self.now || self.idle.began <= last_news {
-            // Before the next step there has to be time for two attempts, and for the winner's read.
-            let lead = due.since(self.now).saturating_mul(2) + two_calls;
-            let until_next = self.next_announced_step().since(self.now).saturating_sub(lead);
-            let ends = self.now + until_next.min(Span(quiet.0 / QUIET_PER_PERIOD)).min(self.idle.longest);
+            // Before the next step there has to be time to get the lock, and for the winner's read.
+            let lead = self.idle.call_time + self.plan.network.latency.max().saturating_mul(4);
+            // A period is no longer than the quiet before it, in case something is about to happen unannounced.
+            let latest = self.now + quiet.min(self.idle.longest) + lead;
+            let ends = self.now + self.next_announced_step(latest).since(self.now).saturating_sub(lead);
             if ends <= due {
                 return false;
             }
@@ -110,8 +112,8 @@ impl WorldState {
         due < self.idle.ends
     }
 
-    /// The next time at which a fault, a late message, an expiry or a holder is known to act.
-    fn next_announced_step(&mut self) -> Instant {
+    /// The next time at which a fault, a late message, an expiry or a holder is known to act, or else `latest`.
+    fn next_announced_step(&mut self, latest: Instant) -> Instant {
         let is_announced = |(at, step): &(Instant, &ScheduledStep)| match step {
             ScheduledStep::Fire(_)
             | ScheduledStep::Heal(_)
@@ -122,7 +124,12 @@ impl WorldState {
             ScheduledStep::Datagram(_) => at.since(self.now) > self.idle.call_time,
             _ => false,
         };
-        let scheduled = self.queue.in_order().find(is_announced).map_or(Instant::NEVER, |(at, _)| at);
+        let scheduled = self
+            .queue
+            .in_order()
+            .take_while(|(at, _)| *at < latest)
+            .find(is_announced)
+            .map_or(latest, |(at, _)| at);
         let mut next = scheduled.min(self.observer.next_at());
         for owner in self.observer.log.holders() {
             let process = self.clients.owners[owner.index()].process;

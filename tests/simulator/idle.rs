@@ -1,0 +1,38 @@
+//! Holds runs that skip idle periods against the same runs with every poll and heartbeat.
+
+use crate::support::{parse_scenario, run_plan};
+use fencepost_model::property_name::NO_LOST_UPDATE;
+
+/// Whether an update was lost, and the number of steps. The lease is 60 s, and the work takes 20 s.
+fn run(lock: &str, workload: &str, fault: &str, seed: u64) -> (bool, u64) {
+    let text = format!(
+        "format = 5\ntitle = 'Idle'\nlength = '200s'\nlocks = ['{lock}']\nsettings.ttl = '60s'\nclients.count = 2\n\
+         [workload]\nhold = '20s'\npatience = '200s'\nper-owner = 1\nobeys-deadline = false\n{workload}\n\
+         [[fault]]\nat = '10s'\n{fault}"
+    );
+    let run = run_plan(&parse_scenario("idle", &text).plan(lock, seed));
+    let lost = run.judgement.properties.iter().find(|it| it.property == NO_LOST_UPDATE).unwrap();
+    (lost.verdict.is_violated(), run.steps)
+}
+
+#[test]
+fn skipping_keeps_the_verdict_and_saves_most_steps() {
+    for lock in ["redis", "redlock", "paxos", "raft"] {
+        for (pause, is_harmful) in [(30, false), (70, true)] {
+            let fault = format!("pause = {{ who = 'holder', hold = '{pause}s' }}");
+            for seed in 0..3 {
+                let (lost, steps) = run(lock, "", &fault, seed);
+                let (lost_when_skipping, fewer_steps) = run(lock, "skip-idle = true", &fault, seed);
+                assert_eq!((lost, lost_when_skipping), (is_harmful, is_harmful), "{lock}@{seed}, {pause} s");
+                assert!(2 * fewer_steps < steps, "{lock}@{seed}: {fewer_steps} of {steps} steps");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_rival_that_arrives_after_the_holder_has_written_loses_nothing() {
+    let pause = "pause = { who = 'holder', hold = '70s' }";
+    assert!(run("redis", "last-arrives = '70s'", pause, 0).0);
+    assert!(!run("redis", "last-arrives = '100s'", pause, 0).0);
+}
