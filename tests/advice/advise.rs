@@ -118,7 +118,7 @@ fn renewal_fails_as_it_does_in_each_library() {
         // Version 8 retries ten times, with a back-off that starts at milliseconds.
         (format!("{python}, version = '7.4.0', retries = 3"), 1_500..=2_000),
         (format!("{python}, version = '8.0.0', retries = 10"), 1_000..=1_500),
-        ("preset = 'redisson-rlock'".to_owned(), 17_000..=17_500),
+        ("preset = 'redisson-rlock'".to_owned(), 17_000..=17_600),
         // Redisson 3.17's watchdog stops once all retries of one renewal have failed.
         ("preset = 'redisson-rlock', version = '3.17.7'".to_owned(), 4_500..=4_500),
         // node-redlock's `using` has no time-out, and waits forever for the reply to an extension.
@@ -273,9 +273,9 @@ fn a_flawed_gate_gets_no_formula() {
 fn an_outage_delays_the_reply_to_an_acquire() {
     let advised = Advised::ordinary("lock = { preset = 'redis-py', timeout = '10s', version = '7' }");
     let safe = advised.safe_millis(Hazard::Unreachable);
-    // The delayed acquire reply must arrive within 5.88 s. TCP retransmits it after 3.0 s and next after
-    // 6.2 s, so the outage must be shorter than 3 s.
-    assert!((2_800..3_000).contains(&safe), "{safe} ms");
+    // The delayed acquire reply must arrive within 5.88 s. TCP retransmits it after 3.2 s and next after
+    // 6.4 s, so the outage must be shorter than 3.2 s.
+    assert!((3_000..3_200).contains(&safe), "{safe} ms");
     let obedient = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true");
     assert!(matches!(obedient.row(Hazard::Unreachable).measured, MeasuredTolerance::Everything { .. }));
 }
@@ -285,7 +285,7 @@ fn an_outage_delays_the_reply_to_an_acquire() {
 #[test]
 fn formula_and_search_agree_for_work_that_outlives_its_lease() {
     for (lock, limit) in [
-        (r#"{ preset = "redisson-rlock" }"#, 16_000),
+        (r#"{ preset = "redisson-rlock" }"#, 17_000),
         (r#"{ preset = "redisson-rlock", retryAttempts = 0 }"#, 10_000),
         (r#"{ preset = "python-redis-lock", expire = "10s", auto_renewal = true }"#, 0),
     ] {

@@ -34,8 +34,10 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
     // The margin of a pause is the lease minus the work and a few slow messages, rounded down.
     for part in [
         "lease 6 s, no renewal, work up to 1 s",
-        "redis restart < 6 s cut > 580 ms 3 jumps > 1.6 s pause > 4.8 s redis-fenced any crash safe safe safe",
-        "partition the time-out of a write, not the lease",
+        "redis restart < 1 s safe cut > 780 ms jump > 4.9 s pause > 4.9 s",
+        "redis-fenced restart < 1 s safe safe safe safe",
+        "refused holders redis-fenced: any crash",
+        "late write the time-out of a write, not the lease",
         "pause the lease minus the work",
         "Sync each write to disk",
     ] {
@@ -45,7 +47,7 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
     let full = cells(&project, "run job/scenarios --grid");
     assert_eq!(
         ["crash", "partition", "pause"].map(|id| safe_seconds(&full[&format!("{id}/redis")])),
-        [6.0, 0.58, 4.8]
+        [6.0, 0.78, 4.8]
     );
 
     let edit = |id: &str, old, new| {
@@ -56,7 +58,7 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
         cells(&project, "run edited.toml/redis --grid")["edited/redis"].clone()
     };
     assert!((7.8..8.0).contains(&safe_seconds(&edited("pause", "ttl = \"6s\"", "ttl = \"9s\""))));
-    assert_eq!(safe_seconds(&edited("partition", "ttl = \"6s\"", "ttl = \"9s\"")), 0.58);
+    assert_eq!(safe_seconds(&edited("partition", "ttl = \"6s\"", "ttl = \"9s\"")), 0.78);
     assert!(safe_seconds(&edited("partition", "[workload]", "[workload]\nresource-timeout = '4s'")) > 2.0);
     assert_eq!(edited("crash", "ttl =", "persistence = 'aof-always', ttl =")["verdict"], "held");
     edit("pause", "gate = \"token\"", "");
@@ -96,6 +98,60 @@ fn it_agrees_with_the_whole_suite() {
     assert_agrees_with_the_suite("four-locks/pause", "");
 }
 
+/// The cells of the short grid for one lock, by their columns.
+fn answers(command: &str, variant: &str) -> BTreeMap<String, Value> {
+    let text = TempProject::new().run(&format!("compare {command} --format json")).expect(0, &[]);
+    let grid: Value =
+        serde_json::from_str(text.lines().find(|it| it.contains("\"answers\"")).unwrap()).unwrap();
+    let of_lock = grid["answers"].as_array().unwrap().iter().filter(|it| it["variant"] == variant);
+    of_lock.map(|it| (it["faults"].as_str().unwrap().to_owned(), it.clone())).collect()
+}
+
+/// A holder may have only two of three votes. The latency is the default one, so naming it changes nothing.
+#[test]
+fn one_restart_or_one_jump_breaks_redlock() {
+    let row = answers("redlock --lease 2s --work 300ms", "redlock");
+    for (column, sizes) in [("crash", 0.3..0.4), ("clock skew", 1.5..1.71), ("pause", 1.5..1.71)] {
+        let margin = &row[column]["margin"];
+        assert_eq!((&margin["harm"], &margin["times"]), (&"data".into(), &1.into()), "{margin}");
+        assert!(sizes.contains(&safe_seconds(&row[column])), "{margin}");
+    }
+    let texts = |row: BTreeMap<String, Value>| Vec::from_iter(row.into_values().map(|it| it["text"].clone()));
+    assert_eq!(texts(answers("redlock --lease 2s --work 300ms --latency 20ms", "redlock")), texts(row));
+}
+
+/// TCP sends a write again after 0.2, 0.4, 0.8, 1.6, 3.2 and 6.4 s.
+#[test]
+fn a_late_write_follows_its_time_out_and_a_partition_follows_the_lease() {
+    let late =
+        |options| safe_seconds(&answers(&format!("redis-fenced,redis {options}"), "redis")["late write"]);
+    assert!((0.7..=0.8).contains(&late("--lease 10m")));
+    assert!((3.0..=3.2).contains(&late("--write-timeout 4s")));
+    let cut = |lease: u32| {
+        let command = format!("redisson-rlock --lease {lease}s --work {}s", 2 * lease);
+        safe_seconds(&answers(&command, "redisson-rlock")["partition"])
+    };
+    assert!(cut(30) > 1.5 * cut(15));
+}
+
+#[test]
+fn a_lease_of_a_day_has_the_margins_that_arithmetic_gives() {
+    let row = answers("redis --lease 24h --work 4h", "redis");
+    let sizes = ["crash", "clock skew", "pause"].map(|column| safe_seconds(&row[column]));
+    assert_eq!(sizes, [15_000.0, 71_000.0, 71_000.0]);
+}
+
+#[test]
+fn a_budget_that_runs_out_makes_a_cell_unclear_and_blames_nobody() {
+    let project = TempProject::new();
+    let text = "format = 5\ntitle = 'A test'\nseeds = 1\nlength = '300ms'\nlocks = ['redis']\nclients.count = 2\n\
+                [[fault]]\nat = '50ms'\npause = { who = 'holder', hold = '10ms' }\n";
+    project.write("s.toml", format!("{text}[budget]\nsteps = 100"));
+    project.run("run s.toml").expect(0, &[]);
+    let output = project.run("run s.toml --grid").expect(2, &["too long for its budget"]);
+    assert!(!output.contains("well-behaved"), "{output}");
+}
+
 #[test]
 fn work_that_outlasts_the_lease_is_a_finding_unless_it_is_renewed() {
     let (project, job) = (TempProject::new(), "compare redis-fenced --lease 1s --work 1200ms");
@@ -110,7 +166,7 @@ fn wrong_numbers_and_names_are_refused_and_nothing_is_written() {
     for (args, message) in [
         ("redis --lease 0s", "write a time from"),
         ("redis --lease 30", "write a number with a unit"),
-        ("redis --work 2days", "to 1h"),
+        ("redis --work 2days", "to 1day"),
         ("redis --servers 0", "--servers"),
         ("redls", "did you mean `redis`?"),
         ("redlock-fenced", "has no fencing tokens"),
@@ -131,5 +187,5 @@ fn a_lock_of_ones_own_is_compared_as_before_unless_a_job_is_given() {
     let project = TempProject::with_planted_locks("unused.toml", "");
     project.run("compare").expect(254, &["several locks of your own"]);
     project.run("compare mine --with redis --lease 2s").expect(254, &["`--with`"]);
-    project.run("compare mine --lease 2s").expect(0, &["\nmine ", "pause > 1.5 s"]);
+    project.run("compare mine --lease 2s").expect(0, &["\nmine ", "pause > 1.6 s"]);
 }

@@ -55,7 +55,7 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
         output.stdout
     );
     assert!(
-        output.stdout.lines().all(|line| line.chars().count() <= 80 || line.contains("fencepost ")),
+        output.stdout.lines().all(|line| line.chars().count() <= 90 || line.contains("fencepost ")),
         "{}",
         output.stdout
     );

@@ -1,7 +1,7 @@
 //! Tests margins against their formulas, and against the grid's search on both sides of them.
 
 use crate::support::TempProject;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 /// Clients work for up to 300 ms, and those that wait ask every 5 ms.
 fn project(settings: &str, fault: &str) -> TempProject {
@@ -64,7 +64,15 @@ fn margins_agree_with_their_formulas_and_with_searches_on_both_sides() {
 #[test]
 fn a_cell_says_if_no_size_is_safe_or_no_fault_is_needed() {
     let crash = format!("kill = {{ who = 'server', restart-after = {ANY} }}");
-    project("ttl = '1s', fencing = true", &crash).run("run s.toml --grid --ask").expect(0, &["any size"]);
+    let fenced = cell(&project("ttl = '1s', fencing = true", &crash));
+    let harms = Vec::from_iter(
+        fenced["margins"].as_array().unwrap().iter().map(|it| (&it["harm"], it["safe"].is_null())),
+    );
+    assert_eq!(json!(harms), json!([["data", false], ["fencing", true], ["exclusion", false]]));
+    assert_eq!(fenced["margin"]["harm"], "fencing");
+    project("ttl = '1s'", "kill = { who = 'server', restart-after = '1ms' }")
+        .run("run s.toml --grid --ask")
+        .expect(0, &["under"]);
     project("ttl = '100ms'", &crash).run("run s.toml --grid --ask").expect(0, &["no fault"]);
     let sound = project("ttl = '1s', persistence = 'aof-always'", &crash);
     assert!(cell(&sound)["margin"].is_null());

@@ -76,7 +76,8 @@ fn the_clean_ups_for_a_silent_server_do_not_pile_up() {
             );
             run_plan(&parse_scenario("silent", &text).plan(lock, 0)).steps
         };
-        assert!(steps(200) < 4 * steps(50), "{lock}");
+        // If they piled up, four times as long would take sixteen times the steps.
+        assert!(steps(800) < 5 * steps(200), "{lock}");
     }
 }
 

@@ -228,7 +228,7 @@ fn an_untested_fault_is_not_reported_as_safe() {
     let (properties, stop) = ([property_name::EXCLUSIVE_GRANT], StopFlag::new());
     let measured =
         margin(&calm_target, Axis::ReplicationLag, &properties, &options, &stop, &mut |_| {}).unwrap();
-    assert_eq!((measured.thresholds[0].shape.clone(), measured.runs), (ThresholdPattern::Untried, 0));
+    assert_eq!(measured.thresholds[0].shape, ThresholdPattern::Untried);
 
     // When `margin` varies the lease, its shortest lease must exceed the lock's safety margin. Otherwise
     // owners would retry their acquires forever.

@@ -9,7 +9,6 @@ mod axis;
 mod causes;
 mod compat;
 pub mod detection;
-pub mod fault_search;
 pub mod grid;
 pub mod job;
 mod lock_comparison;
@@ -20,6 +19,7 @@ mod replay;
 pub mod search;
 mod shrink;
 mod signature;
+pub mod tolerance;
 
 pub use lock_comparison::{ComparedLocks, DifferentRow, LockComparison, LockDifference};
 pub use replay::{plan_of, replay, replay_plan, stored_digest};

@@ -1,7 +1,6 @@
 //! Names what exceeds each assumption of a lock, what sets the margin for that, and what helps.
 
 use fencepost_model::Assumption;
-use fencepost_sweep::Harm;
 use fencepost_sweep::store::{StoredJob, StoredMargin};
 
 /// The fault or habit that exceeds an assumption, and its cure, each in a few words.
@@ -49,7 +48,6 @@ pub(crate) fn margin_cause(margin: &StoredMargin, job: StoredJob) -> String {
         _ => ("what is left of the lease", "a longer lease"),
     };
     match margin.exceeded.first().copied() {
-        _ if Harm::of_property(&margin.property) > Harm::Exclusion => "a milder harm that begins sooner, so the data's own margin is not known".to_owned(),
 Some(DurableNodes) if is_any_size && job.servers > 1 => "a restarted server or its replica lacks the lock. Take a lock on consensus".to_owned(),
 Some(DurableNodes) => "a restarted server has forgotten its locks and tokens. Sync each write to disk".to_owned(),
         Some(SynchronousReplication) => "the time until a replica takes over that lacks the lock. Take a lock on consensus".to_owned(),
@@ -59,7 +57,7 @@ Some(DurableNodes) => "a restarted server has forgotten its locks and tokens. Sy
         _ if is_widened_by("ttl") && is_any_size => "even a short fault can cost a holder its lease. Take a lease that outlasts the work by far, or fence".to_owned(),
 _ if is_widened_by("ttl") => format!("{rest}. Widen it with {widen}"),
         _ if is_widened_by("resource-timeout") => {
-            "the time-out of a write, not the lease: the holder gives up, and TCP still delivers it. Wait longer for writes, or fence".to_owned()
+            "the time-out of a write, not the lease: the holder gives up, and TCP still delivers it. Raise `--write-timeout`, or fence".to_owned()
         }
         Some(other) if other.is_about_timing() => format!("{}, also with a longer lease. Fence the writes", fault_and_cure(other).0),
         Some(other) => {

@@ -20,11 +20,12 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         with_ttl(if settings.loss_notice { lifetime } else { settings.session_lifetime() }, renewed());
     for pause in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Pause) {
         // Subtract one heartbeat interval from the longest pause that the owner survives. A heartbeat that
-        // times out during the pause is not retried until the next one is due.
+        // times out during the pause is not retried until the next one is due, which needs a new connection.
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut pause.limit {
-            *limit = limit.saturating_sub(settings.critical_interval());
-            pause.arithmetic += &format!(" − {} for a skipped renewal", settings.critical_interval());
-            pause.uncounted += settings.critical_interval();
+            let skipped = settings.critical_interval() + inputs.round_trip.saturating_mul(2);
+            *limit = limit.saturating_sub(skipped);
+            pause.arithmetic += &format!(" − {skipped} for a skipped renewal");
+            pause.uncounted += skipped;
         }
     }
     // Consul's client gives a session up after one TTL without an answer, although the servers keep it for

@@ -51,6 +51,10 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     // While a node is down, an acquire may wait for it so long that too little of the lease is left for the work.
     let late_grant = lease.answer_delay_tolerance(settings.ttl).filter(|_| lease.waits_for_silent_server);
     let unless_late = |why: &'static str| match &late_grant {
+        Some(_) if lease.succeeds_too_late() => restart(
+            UpTo(Quantity::Span(Span::ZERO)),
+            "a node that loses power never answers, and an acquire waits for it until too little of the lease is left",
+        ),
         Some((limit, arithmetic)) => Tolerance {
             hazard: Hazard::Failover,
             limit: UpTo(Quantity::Span(*limit)),

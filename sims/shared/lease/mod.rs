@@ -142,7 +142,7 @@ impl LeaseTiming {
     }
 
     /// Whether such an acquire leaves too little of the lease for the work.
-    fn succeeds_too_late(&self) -> bool {
+    pub fn succeeds_too_late(&self) -> bool {
         self.succeeds_at_timeout() && self.ttl.is_some_and(|ttl| self.request_timeout > self.slack(ttl))
     }
 
@@ -174,9 +174,10 @@ impl LeaseTiming {
     }
 
     /// The largest harmless step of a server's clock. Ignores the owner's deadline, which does not prevent
-    /// the server from granting the lock twice.
+    /// the server from granting the lock twice. The grant lasts until the release arrives, which takes one more round trip.
     fn step_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
-        LeaseTiming { validity: None, ..self.clone() }.shift_tolerance(ttl)
+        let acquire_round_trips = self.acquire_round_trips + 1;
+        LeaseTiming { validity: None, acquire_round_trips, ..self.clone() }.shift_tolerance(ttl)
     }
 
     /// The part of the lease that a fault-free run does not need. One millisecond is subtracted because the

@@ -89,6 +89,10 @@ impl BaselineFigures {
             advice.variant.name,
         );
         let _ = write!(text, "\n[clients]\ncount = 2\n\n[network]\nlatency = {}\n", self.latency(advice));
+        if advice.variant.settings.get("persistence").is_some() {
+            // The round trips of the advice file include the time in which Redis syncs.
+            text += "\n[disk]\nsync = \"100us\"\n";
+        }
         let _ = write!(
             text,
             "\n[workload]\nhold = \"{work}\"\nthink = \"0s\"\nper-owner = 1\npatience = \"{length}\"\nresource-timeout = \"{length}\"\nobeys-deadline = {}\n",

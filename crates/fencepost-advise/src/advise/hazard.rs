@@ -79,25 +79,14 @@ pub(crate) fn harmful_properties(gate: Gate) -> &'static [&'static str] {
 
 /// The properties that this hazard can be blamed for. `progress` is included only for hazards that can leave
 /// the lock stuck; the others merely delay waiters.
-pub(super) fn blamed(hazard: Hazard, properties: &[&'static str]) -> Vec<&'static str> {
-    let is_stuck = matches!(hazard, Hazard::Unreachable | Hazard::LostReply | Hazard::Death);
+pub(super) fn blamed(hazard: Hazard, variant: &Variant, properties: &[&'static str]) -> Vec<&'static str> {
+    // An acquire that an outage has held up can leave a grant that nobody uses. Only a session keeps that alive.
+    let ends_by_itself = lease_of(variant).is_some() && !variant.features().keep_alive;
+    let is_stuck = match hazard {
+        Hazard::Unreachable => !ends_by_itself,
+        _ => matches!(hazard, Hazard::LostReply | Hazard::Death),
+    };
     properties.iter().copied().filter(|property| is_stuck || *property != property_name::PROGRESS).collect()
-}
-
-/// Whether a smaller fault can do harm although a larger one does not. This happens when clients retry,
-/// because a retry may come at an unlucky moment.
-pub(super) const fn is_non_monotonic(axis: Axis) -> bool {
-    matches!(
-        axis,
-        Axis::CutHold | Axis::RefusedHold | Axis::DownHold | Axis::ReplicationLag | Axis::LossCount
-    )
-}
-
-/// The fault sizes to try, in ascending order: the user's amount, and also a quarter and a half of it if
-/// smaller faults can be worse.
-pub(super) fn amounts(axis: Axis, user_amount: u64) -> Vec<u64> {
-    let parts: &[u64] = if is_non_monotonic(axis) { &[4, 2, 1] } else { &[1] };
-    parts.iter().map(|part| user_amount / part).filter(|amount| *amount > 0).collect()
 }
 
 /// The largest fault size to try: twice the largest size in `known`. A duration is at least twice the lease

@@ -10,9 +10,9 @@ use super::missing::{MissingFigure, is_renewed, is_set_to, lease_can_end_mid_wor
 use super::study::Study;
 use super::{Agreement, HazardResult, Headroom, MeasuredTolerance, amount};
 use fencepost_check::Timeline;
-use fencepost_explore::fault_search::{first_holder, thin_out};
 use fencepost_explore::margin::Axis;
 use fencepost_explore::search::SearchTarget;
+use fencepost_explore::tolerance::placements;
 use fencepost_model::{
     BeliefEnd, EndReason, Hazard, Plan, PlannedFault, Quantity, Span, Tolerance, ToleratedAmount,
 };
@@ -20,10 +20,6 @@ use fencepost_scenario::{LeastTolerance, Variant};
 use fencepost_sim::RunResult;
 use std::cell::RefCell;
 use std::sync::Arc;
-
-/// An outage is tried at this many of the first points of a run, and at half as many later ones. The first
-/// ones matter most, because the work may end before a later outage has its effect.
-const FIRST_PLACES: usize = 40;
 
 /// An outage at one point of a run. Its length is set when it is tried.
 #[derive(Clone)]
@@ -153,10 +149,7 @@ impl KeptLock {
         let target = study.contended(axis, false)?;
         let baseline = Arc::new(target.fault_free_plan(0));
         let recorded = target.history_with_places(&baseline)?;
-        let mut places = axis.placements(&baseline, &recorded, Some(&first_holder(&recorded)), safe);
-        places.retain(|faults| !faults.is_empty());
-        let later = places.split_off(FIRST_PLACES.min(places.len()));
-        places.extend(thin_out(later, FIRST_PLACES as u64 / 2));
+        let places = placements(axis, &baseline, &recorded, safe);
         let (results, mut worst) = (RefCell::new(Vec::new()), None);
         for faults in study.options.places.of(places).take_while(|_| !study.stop.is_raised()) {
             self.row.placements += 1;

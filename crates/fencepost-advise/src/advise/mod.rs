@@ -16,7 +16,6 @@ mod overlap;
 mod proposal;
 mod regression;
 mod restore;
-mod search;
 mod simplified;
 mod study;
 mod takeover;
@@ -25,7 +24,7 @@ mod unused;
 
 pub use baseline::BaselineFigures;
 pub(crate) use baseline::lock;
-pub use fencepost_explore::fault_search::{PlaceSample, amount};
+pub use fencepost_explore::tolerance::{PlaceSample, amount};
 pub use hazard::environment_key;
 pub(crate) use hazard::harmful_properties;
 pub use headroom::{Agreement, Headroom, MeasuredTolerance};

@@ -1,18 +1,15 @@
 //! Sets up the fault-free run of one lock, and measures its tolerance for each hazard.
 
 use super::baseline::BaselineFigures;
-use super::hazard::{
-    amounts, axes, blamed, harmful_properties, is_non_monotonic, largest_amount, user_amount,
-};
+use super::hazard::{axes, blamed, harmful_properties, largest_amount, user_amount};
 use super::headroom::{agreement, capped_at_formula, headroom};
-use super::missing::{MissingFigure, has_replicas, lease_of, missing, span_of};
-use super::search::HazardSearch;
+use super::missing::{MissingFigure, has_replicas, is_set_to, lease_of, missing, span_of};
 use super::simplified::{LONGEST_REPLICATED, on_one_member, with_rare_heartbeats, without_replicas};
 use super::takeover::{TakeOver, take_over};
 use super::{AdviseOptions, Agreement, HazardResult, Headroom, LongWork, MeasuredTolerance, amount};
-use fencepost_explore::fault_search::FaultSearch;
 use fencepost_explore::margin::Axis;
 use fencepost_explore::search::SearchTarget;
+use fencepost_explore::tolerance::{Limit, Precision, Question, Search, Sizes};
 use fencepost_model::{
     ClaimContext, Commit, Distribution, Gate, Hazard, Plan, Quantity, SettingValue, Settings, Span,
     Tolerance, ToleranceContext, ToleratedAmount, property_name,
@@ -75,6 +72,17 @@ pub enum ToleranceDoubt {
     /// The amount exceeds what the lock's formula promises to tolerate.
     NotPromised,
 }
+
+/// The sizes of a hazard that the search is asked about.
+struct SizeRange {
+    /// The largest size.
+    tried: u64,
+    resolution: u64,
+    /// The sizes in the advice file, and one on each side of the lock's calculated tolerance.
+    marks: Vec<u64>,
+}
+
+const NO_TIME: ToleratedAmount = ToleratedAmount::UpTo(Quantity::Span(Span::ZERO));
 
 /// The number of attempts that a competing client makes per lease. The rate is high, because in production a
 /// new client may arrive at any moment.
@@ -199,6 +207,14 @@ impl<'a> Study<'a> {
             _ => self.measure(&mut row, harm)?,
         };
         row.agreement = agreement(hazard, limit, row.measured, self.slack(&row));
+        let has_no_slack = || self.formula(Hazard::Pause).is_some_and(|it| it.limit <= NO_TIME);
+        if row.measured == MeasuredTolerance::Nothing
+            && row.agreement == Agreement::TooStrong
+            && has_no_slack()
+        {
+            // The harm needs no fault, as the formula for a pause says. The others assume that the work fits.
+            row.agreement = Agreement::Agree;
+        }
         if is_partial && row.agreement == Agreement::TooWeak {
             // Do not report the tolerance formula as too cautious: the search may have skipped the harmful
             // injection points.
@@ -222,42 +238,49 @@ impl<'a> Study<'a> {
 
     /// Searches for the tolerance. Returns the number of runs, and whether injection points were skipped.
     fn measure(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<(u64, bool), String> {
-        let (mut runs, mut is_partial, harm) = (0, false, blamed(row.hazard, harm));
+        let (mut runs, mut is_partial, harm) = (0, false, blamed(row.hazard, self.variant(), harm));
+        let is_harm = |property: &str| harm.contains(&property);
         for axis in axes(row.hazard, self.variant()) {
-            let (amounts, resolution) = self.amounts(row, *axis);
+            let SizeRange { tried, resolution, marks } = self.range(row, *axis);
             let mut search = self.search(*axis)?;
-            let found = search.tolerance(&amounts, resolution, &harm)?;
-            let (measured, failing_run) = match (found.0, limit_of(row)) {
-                // Harm occurred within the calculated tolerance. Search again at a finer resolution to find
-                // the real threshold.
-                (MeasuredTolerance::UpTo { breaks, .. }, Some(limit)) if breaks <= limit => {
-                    search.tolerance(&amounts, resolution.min(breaks / 50).max(1), &harm)?
-                }
-                // The search found no harm, although the lock's formula predicts harm above `limit`. Also try
-                // a partition of 1.5 times `limit`: it may delay a reply, whereas a longer one just fails the
-                // request.
-                (MeasuredTolerance::Everything { .. }, Some(limit)) if *axis == Axis::CutHold => {
-                    let beyond = limit.saturating_add(limit / 2);
-                    match search.is_harmless(&[beyond], &harm)? {
-                        Some(false) => search.tolerance(&[limit, beyond], resolution, &harm)?,
-                        _ => found,
-                    }
-                }
-                _ => found,
+            let question = |resolution| Question {
+                harm: &is_harm,
+                sizes: Sizes::up_to(tried),
+                precision: Precision::Within(resolution),
+                marks: &marks,
+                seeks_upper_limit: false,
             };
-            runs += search.faults.runs();
-            is_partial |= search.faults.is_partial();
-            row.placements += search.faults.placements();
+            let mut limit = search.answer(question(resolution))?.limit;
+            // Harm within the calculated tolerance needs a finer resolution.
+            if let Some(breaks) =
+                limit.as_ref().and_then(|it| it.breaks).filter(|it| Some(*it) <= limit_of(row))
+            {
+                limit = search.answer(question(resolution.min(breaks / 1_000).max(1)))?.limit;
+            }
+            let measured = match &limit {
+                _ if search.placements() == 0 => MeasuredTolerance::NotTried,
+                None => MeasuredTolerance::Everything { tried },
+                Some(limit) if limit.kind.is_none() => MeasuredTolerance::Nothing,
+                Some(limit) => MeasuredTolerance::UpTo {
+                    safe: limit.safe.unwrap_or(0),
+                    breaks: limit.breaks.unwrap_or(0).max(1),
+                },
+            };
+            runs += search.runs();
+            is_partial |= search.is_partial();
+            row.placements += search.placements();
             if row.measured == MeasuredTolerance::NotTried || measured.safe() < row.measured.safe() {
-                (row.measured, row.failing_run) = (measured, failing_run);
+                row.measured = measured;
+                // Two holders come before the damage that they do.
+                let first =
+                    |it: Limit| harm.iter().find_map(|name| Some((*name, it.broken.get(name)?.clone())));
+                row.failing_run = limit.filter(|_| search.placements() > 0).and_then(first);
             }
         }
         Ok((runs, is_partial))
     }
 
-    /// Returns the fault sizes to try in ascending order, and the resolution at which bisection stops. The
-    /// sizes include those in the advice file, and one on each side of the lock's calculated tolerance.
-    fn amounts(&self, row: &HazardResult, axis: Axis) -> (Vec<u64>, u64) {
+    fn range(&self, row: &HazardResult, axis: Axis) -> SizeRange {
         let limit = limit_of(row);
         let floor = self.advice.floor.iter().find(|floor| floor.hazard == row.hazard);
         let floor = floor.and_then(|floor| match floor.least {
@@ -267,66 +290,42 @@ impl<'a> Study<'a> {
         let to =
             largest_amount(axis, &[limit, row.user_amount, floor], row.formula.is_some(), self.variant());
         let to = to.max(row.user_amount.max(floor).unwrap_or(0));
-        let slack = self.slack(row);
-        let mut all: Vec<u64> =
-            row.user_amount.map(|user_amount| amounts(axis, user_amount)).unwrap_or_default();
-        all.extend(floor);
-        all.push(to);
-        match limit {
-            Some(limit) => {
-                all.extend([limit, limit.saturating_add(slack).saturating_add(1)]);
-                if is_non_monotonic(axis) {
-                    all.extend([to / 128, limit / 2]);
-                } else {
-                    // Skip fault sizes below the calculated tolerance. For this kind of fault, if one size is
-                    // harmless, so are all smaller ones.
-                    all.retain(|amount| *amount >= limit.min(to));
-                }
-            }
-            None => all.push(to / 16),
+        let beyond_slack = self.slack(row).saturating_add(1);
+        let marks = [limit, limit.map(|it| it.saturating_add(beyond_slack)), row.user_amount, floor];
+        SizeRange {
+            tried: to,
+            resolution: if axis == Axis::LossCount { 1 } else { beyond_slack.max(to / 200) },
+            marks: marks.into_iter().flatten().collect(),
         }
-        if axis == Axis::LossCount {
-            all.extend([1, 2]);
-        }
-        if limit == Some(0) && axis == Axis::DownHold {
-            // Also try the shortest possible restart, the worst case for a lock that is released when its
-            // connection closes.
-            all.push(1);
-        }
-        all.retain(|amount| (1..=to).contains(amount));
-        all.sort_unstable();
-        all.dedup();
-        let resolution = if axis == Axis::LossCount { 1 } else { slack.saturating_add(1).max(to / 200) };
-        (all, resolution)
     }
 
     /// Prepares a search that injects one kind of fault while competing clients retry their acquires very
     /// often.
-    fn search(&self, axis: Axis) -> Result<HazardSearch<'_>, String> {
+    fn search(&self, axis: Axis) -> Result<Search<'_>, String> {
         let AdviseOptions { jobs, places, .. } = self.options;
-        let target = self.contended_target(axis)?;
-        Ok(HazardSearch {
-            faults: FaultSearch::in_duel(&target, axis, places, threads(jobs), self.stop),
-            target,
-        })
+        Ok(Search::along(&self.contended_target(axis)?, axis, threads(jobs), self.stop).sampling(places))
     }
 
     /// Whether this amount of a hazard is harmless. A hazard may be simulated by several kinds of faults, and
     /// each gives one answer: `None` if it cannot be injected anywhere.
     pub fn tolerates(&self, hazard: Hazard, amount: u64) -> Result<Vec<Option<bool>>, String> {
-        let harm = blamed(hazard, harmful_properties(self.variant().gate));
-        let along = |axis: &Axis| self.search(*axis)?.is_harmless(&amounts(*axis, amount), &harm);
+        let harm = blamed(hazard, self.variant(), harmful_properties(self.variant().gate));
+        let along = |axis: &Axis| {
+            let mut search = self.search(*axis)?;
+            let failures = search.failures(Sizes::up_to(amount))?;
+            let does_harm =
+                failures.iter().flat_map(|run| run.keys()).any(|property| harm.contains(property));
+            Ok((search.placements() > 0).then_some(!does_harm))
+        };
         axes(hazard, self.variant()).iter().map(along).collect()
     }
 
-    /// Finds the properties that a hazard of size up to `user_amount` violates. `harmful` is a size that did
-    /// harm with other settings; it may be tried too, because a larger fault can miss what a smaller one
-    /// breaks. For the holder's death, use [`Study::killed`].
+    /// Finds the properties that a hazard of size up to `user_amount` violates. For the holder's death, use
+    /// [`Study::killed`].
     pub fn outcome(
         &self,
         hazard: Hazard,
         user_amount: u64,
-        harmful: Option<u64>,
         properties: &'static [&'static str],
     ) -> Result<HazardOutcome, String> {
         let limit = self.formula(hazard).map(|it| it.limit);
@@ -336,18 +335,14 @@ impl<'a> Study<'a> {
         if doubt.is_some() {
             return Ok(HazardOutcome { doubt, ..HazardOutcome::default() });
         }
-        let (mut outcome, blamed) = (HazardOutcome::default(), blamed(hazard, properties));
+        let (mut outcome, blamed) = (HazardOutcome::default(), blamed(hazard, self.variant(), properties));
         for axis in axes(hazard, self.variant()) {
             let mut search = self.search(*axis)?;
-            let mut amounts = amounts(*axis, user_amount);
-            // If the lock has no tolerance formula, also try the smaller fault size that did harm with other
-            // settings.
-            amounts.extend(harmful.filter(|harmful| limit.is_none() && *harmful < user_amount));
-            let failures = search.failures(&amounts)?;
+            let failures = search.failures(Sizes::up_to(user_amount))?;
             let is_blamed = |property: &&str| blamed.contains(property);
-            outcome.failing_runs += failures.iter().filter(|run| run.iter().any(is_blamed)).count();
-            outcome.placements += search.faults.placements();
-            outcome.broken.extend(failures.into_iter().flatten().filter(is_blamed));
+            outcome.failing_runs += failures.iter().filter(|run| run.keys().any(is_blamed)).count();
+            outcome.placements += search.placements();
+            outcome.broken.extend(failures.into_iter().flat_map(|run| run.into_keys()).filter(is_blamed));
         }
         let is_promised = match limit {
             Some(ToleratedAmount::Nothing) => false,
@@ -374,7 +369,7 @@ impl<'a> Study<'a> {
     fn missing(&self, hazard: Hazard, limit: Option<ToleratedAmount>) -> Option<MissingFigure> {
         // Do not ask how the store is deployed if every server restart does harm anyway.
         let is_fragile = self.variant().settings.get("replication").is_some()
-            && limit.is_some_and(|limit| limit <= ToleratedAmount::UpTo(Quantity::Span(Span::ZERO)));
+            && limit.is_some_and(|limit| limit <= NO_TIME);
         let is_known =
             hazard == Hazard::Failover && (self.is_deployed || is_fragile || self.failover.is_some());
         // Do not ask for the hold time if the resource's check makes the lock safe even when a lease expires
@@ -453,8 +448,10 @@ impl<'a> Study<'a> {
         set("retry-max", SettingValue::Span(self.retry_interval()));
         // These faults do harm only once the lease expires. So waiting clients can use notifications, which
         // need fewer messages than polling.
+        // With a reused value, their script would take the key of an earlier attempt for a grant.
         let needs_expiry =
-            matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::RefusedHold | Axis::LossCount);
+            matches!(axis, Axis::PauseHold | Axis::CutHold | Axis::RefusedHold | Axis::LossCount)
+                && !is_set_to(self.variant(), "reuse-value", true);
         set("wait-by", SettingValue::Word(if needs_expiry { "notify" } else { "poll" }.to_owned()));
         if axis == Axis::RefusedHold {
             // Refused connections are simulated by restarting the servers. Make them sync to disk, so that

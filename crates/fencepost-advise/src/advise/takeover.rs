@@ -2,9 +2,9 @@
 
 use super::PlaceSample;
 use fencepost_check::Timeline;
-use fencepost_explore::fault_search::first_holder;
 use fencepost_explore::margin::{FailingRun, numbered};
 use fencepost_explore::search::{NamedPlaces, SearchTarget};
+use fencepost_explore::tolerance::first_holder;
 use fencepost_model::{
     ClientEvent, Event, EventKind, Fault, OwnerId, Plan, PlannedFault, ProcessRole, Span, Target, WorldEvent,
     property_name,

@@ -3,8 +3,8 @@
 
 use super::REPORTED_PROPERTIES;
 use crate::advise::{AdviseOptions, BaselineFigures, PlaceSample, lock};
-use fencepost_explore::fault_search::broken_in;
 use fencepost_explore::search::SearchTarget;
+use fencepost_explore::tolerance::broken_in;
 use fencepost_model::{Access, ClientEvent, EventKind, ProcessRole, ResourceEvent, Roster, Site, Span};
 use fencepost_scenario::{Advice, Scenario, Variant, parse};
 use fencepost_sweep::{Catalogue, Refused, StopFlag};

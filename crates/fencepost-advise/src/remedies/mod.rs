@@ -153,14 +153,6 @@ struct RemedyTrial<'a> {
 }
 
 impl RemedyTrial<'_> {
-    /// The smallest amount of a hazard that did harm to the unchanged lock.
-    fn harmful(&self, hazard: Hazard) -> Option<u64> {
-        match self.advised.row(hazard)?.searched {
-            MeasuredTolerance::UpTo { breaks, .. } => Some(breaks),
-            _ => None,
-        }
-    }
-
     fn row(
         &self,
         change: RemedyChange,
@@ -179,7 +171,7 @@ impl RemedyTrial<'_> {
             _ => {
                 let amount = if *hazard == Hazard::Failover && !is_comparable { 0 } else { *amount };
                 let amount = study.amount(*hazard, amount);
-                study.outcome(*hazard, amount, self.harmful(*hazard), &REPORTED_PROPERTIES)
+                study.outcome(*hazard, amount, &REPORTED_PROPERTIES)
             }
         };
         let cells: Result<Vec<HazardOutcome>, String> = hazards.iter().map(outcome).collect();

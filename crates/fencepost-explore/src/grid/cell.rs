@@ -28,9 +28,11 @@ pub struct Cell {
     pub not_offered: Vec<Harm>,
     /// The random runs in which only one kind of fault took effect, and that kind has a size.
     pub sized: Vec<SizedRun>,
-    /// The margin, and the run that fails just beyond it as `fencepost replay` accepts it. `None` if nothing broke, or
-    /// the margin is not known.
+    /// The margin from which anything breaks, and the run that fails just beyond it as `fencepost replay` accepts it.
+    /// `None` if nothing broke, or the margin is not known.
     pub margin: Option<(StoredMargin, String)>,
+    /// The same for each harm whose margin is known, the worst first.
+    pub margins: Vec<(StoredMargin, String)>,
     /// The longest outage in the random runs, and its seed; `None` if they have not measured it.
     pub longest_outage: Option<(Span, u64)>,
     /// The kinds of faults that have no target in this lock, although others struck.
@@ -127,6 +129,12 @@ impl Cell {
             (Harm::Exclusion, &[EXCLUSIVE_GRANT, EXCLUSIVE_BELIEF, CAPACITY]),
         ];
         let margin = row.search.as_ref().and_then(|search| search.margin.clone());
+        let margin =
+            margin.map(|it| (it, format!("{}/{}@{}", row.of.called, row.head.variant, Story::Margin.word())));
+        let margins = row.search.iter().flat_map(|search| &search.margins);
+        let mut margins = Vec::from_iter(margins.map(|it| (it.clone(), row.story(it.harm()))));
+        // Up to format 5, a stored run has only the margin of the harm that begins first.
+        margins.extend(margin.clone().filter(|_| margins.is_empty()));
         let spared = row.faults.iter().filter(|fault| fault.not_offered > 0 && !row.lacks_faults());
         Cell {
             row: index,
@@ -137,8 +145,8 @@ impl Cell {
             doubt: doubt(row, is_repeatable),
             not_offered: optional.iter().filter(|(_, names)| lacks(names)).map(|(harm, _)| *harm).collect(),
             sized: harms.sized,
-            margin: margin
-                .map(|it| (it, format!("{}/{}@{}", row.of.called, row.head.variant, Story::Margin.word()))),
+            margin,
+            margins,
             longest_outage: harms.longest_outage.map(|(outage, Reverse(seed))| (outage, seed)),
             spared: spared.map(|fault| fault.word.clone()).collect(),
         }
@@ -157,6 +165,16 @@ impl Cell {
 
     pub fn failure(&self, harm: Harm) -> Option<&Failure> {
         self.failures.iter().find(|failure| failure.harm == harm)
+    }
+
+    /// The margin of this harm, with its run; `None` if it was not done, or its margin is not known.
+    pub fn margin_of(&self, harm: Harm) -> Option<&(StoredMargin, String)> {
+        self.margins.iter().find(|(margin, _)| margin.harm() == harm)
+    }
+
+    /// The margin of the worst harm. If that is not known, it is the one from which anything breaks.
+    pub fn worst_margin(&self) -> Option<&(StoredMargin, String)> {
+        self.margin_of(self.failures.first()?.harm).or(self.margin.as_ref())
     }
 
     /// Whether the random runs and the search agree that this harm does not occur.

@@ -1,18 +1,17 @@
 //! Runs the grid's search for each scenario variant, and finds the shortest run for each harm.
 
-use super::margin::cell_margin;
-use super::search::{RowSearch, trimmed};
+use super::search::{HarmLimit, RowSearch};
 use super::{Harm, Story};
-use crate::fault_search::{FaultSearch, SEEDS};
 use crate::search::{FoundViolation, SearchTarget};
+use crate::tolerance::{SEEDS, Search};
 use fencepost_model::Plan;
 use fencepost_model::partition::row_digest;
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
-use fencepost_sweep::store::{Store, StoredRow, StoredRun, StoredSearch, StoredSweep};
+use fencepost_sweep::store::{Store, StoredMargin, StoredRow, StoredRun, StoredSearch, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, FaultRole, Partition, PlanMonitor, Refused, Replayed, Seeds, SelectedScenario, Selection,
-    StopFlag, each_in_parallel, record_if_short, status_of,
+    Catalogue, FaultRole, Partition, PlanMonitor, Refused, Replayed, SelectedScenario, Selection, StopFlag,
+    each_in_parallel, record_if_short, status_of,
 };
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
@@ -65,30 +64,30 @@ pub fn search_rows(
     let searches = each_in_parallel(&rows, threads, |(row, (chosen, variant))| {
         let target = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, options.runtime)?;
         let target = target.watched_by(options.monitor);
-        let mut engine = FaultSearch::of_scenario(&target, stop);
-        engine.skip_seeds(passed.get(row).cloned().unwrap_or_default());
-        let search = RowSearch::run(&mut engine);
+        let mut engine = Search::of_scenario(&target, stop);
+        passed.get(row).into_iter().for_each(|passed| engine.skip_seeds(passed));
+        let mut search = RowSearch::run(&target, engine);
         let is_whole = !stop.is_raised();
-        let seeds =
-            swept.as_ref().map_or(Seeds::first(chosen.scenario.seeds), |it| suspect_seeds(&it.rows[*row]));
-        let margin = cell_margin(&target, &mut engine, &search, seeds);
+        let failed = |harm| swept.iter().flat_map(move |it| first_seed_with(harm, &it.rows[*row]));
+        let limits = Vec::from_iter(Harm::all().filter_map(|harm| search.limit(harm, failed(harm))));
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
         let Some(store) = store.filter(|_| is_whole) else { return Ok(None) };
-        let mut stored = stored(catalogue, &search, &target, &chosen.called, store)?;
-        stored.margin = margin.map(|(margin, _)| margin);
-        Ok(Some(stored))
+        stored(catalogue, (&search, &limits), &target, &chosen.called, store).map(Some)
     });
     let searches = searches.into_iter().filter_map(Result::transpose).collect::<Result<_, Refused>>()?;
     store.map_or(Ok(()), |store| store.store_searches(searches))
 }
 
-/// The seeds among which the first that breaks is found. A part of a split sweep has not run them all.
-fn suspect_seeds(row: &StoredRow) -> Seeds {
-    match row.properties.iter().filter_map(|property| property.first).min() {
-        _ if row.partial => row.head.seeds,
-        Some(seed) => Seeds::only(seed),
-        None => Seeds { from: 0, to: 0 },
-    }
+/// The first random run with this harm, if it lies beyond those that the search looks at by itself.
+fn first_seed_with(harm: Harm, row: &StoredRow) -> Option<u64> {
+    let properties = row.properties.iter().filter(|it| Harm::of_property(&it.property) == harm);
+    properties.filter_map(|property| property.first).min()
+}
+
+/// The limit of the harm that begins first; `None` unless all margins are known.
+fn smallest(limits: &[HarmLimit]) -> Option<&HarmLimit> {
+    let first = limits.iter().min_by_key(|limit| limit.margin.as_ref().map(StoredMargin::rank));
+    first.filter(|limit| limit.margin.is_some())
 }
 
 /// The run of a variant that tells this story: one of the search, or else one of the scenario's seeds. `None` if there
@@ -101,36 +100,44 @@ pub(crate) fn story_plan(
 ) -> Result<Option<Plan>, Refused> {
     let target = SearchTarget::new(catalogue, scenario, variant, Runtime::best())?;
     let stop = StopFlag::new();
-    let mut engine = FaultSearch::of_scenario(&target, &stop);
-    let mut search = RowSearch::run(&mut engine);
-    let Story::Harm(harm) = story else {
-        let seeds = Seeds::first(scenario.seeds.max(SEEDS));
-        return Ok(
-            cell_margin(&target, &mut engine, &search, seeds).map(|(_, plan)| Arc::unwrap_or_clone(plan))
-        );
-    };
-    for seed in 0..scenario.seeds {
-        if search.worst(harm).is_some() {
-            break;
+    let mut search = RowSearch::run(&target, Search::of_scenario(&target, &stop));
+    let further = scenario.seeds.min(SEEDS)..scenario.seeds.max(SEEDS);
+    let found = match story {
+        Story::Harm(harm) => {
+            let limit = search.limit(harm, further);
+            search.story(harm, limit.as_ref())
         }
-        search.count(&target, target.plan(seed));
-    }
-    Ok(search.worst(harm).map(|found| Arc::unwrap_or_clone(trimmed(&target, found).plan)))
+        _ => {
+            let mut limits = Vec::from_iter(Harm::all().filter_map(|harm| search.limit(harm, [])));
+            if limits.is_empty() {
+                limits.extend(Harm::all().filter_map(|harm| search.limit(harm, further.clone())));
+            }
+            smallest(&limits).map(|limit| limit.found.clone())
+        }
+    };
+    Ok(found.map(|found| Arc::unwrap_or_clone(found.plan)))
 }
 
 /// Stores the story of the worst violation, and returns the search in its stored form.
 fn stored(
     catalogue: &Catalogue,
-    search: &RowSearch,
+    (search, limits): (&RowSearch<'_, '_>, &[HarmLimit]),
     target: &SearchTarget<'_>,
     called: &str,
     store: &Store,
 ) -> Result<StoredSearch, Refused> {
     let mut found: Vec<FoundViolation> = Vec::new();
-    for one in search.sorted() {
-        let harm = Harm::of_property(one.property);
-        let has_story = found.iter().any(|worse| Harm::of_property(worse.property) == harm);
-        found.push(if has_story { one.clone() } else { trimmed(target, one) });
+    for same in search
+        .sorted()
+        .chunk_by(|one, next| Harm::of_property(one.property) == Harm::of_property(next.property))
+    {
+        let harm = Harm::of_property(same[0].property);
+        let limit = limits.iter().find(|limit| Harm::of_property(limit.found.property) == harm);
+        let story = search.story(harm, limit).expect("the search has found this harm");
+        let others =
+            same.iter().filter(|it| (it.property, &it.standing) != (story.property, &story.standing));
+        let others = Vec::from_iter(others.map(|it| (*it).clone()));
+        found.extend([story].into_iter().chain(others));
     }
     if let Some(worst) = found.first().filter(|worst| !worst.is_fatal())
         && let Ok(result) = record_if_short(catalogue, &worst.plan, Runtime::best())
@@ -148,5 +155,7 @@ fn stored(
     (stored.scenario, stored.variant) = (target.scenario.id.clone(), target.variant.name.clone());
     (stored.runs, stored.unclear) = (search.findings.runs, search.doubt.clone());
     stored.found = found.iter().map(|it| store.violation(it.property, &it.violation, &it.roster)).collect();
+    stored.margins = limits.iter().filter_map(|limit| limit.margin.clone()).collect();
+    stored.margin = smallest(limits).and_then(|limit| limit.margin.clone());
     Ok(stored)
 }

@@ -1,35 +1,40 @@
 //! The grid's search of one scenario variant.
 
+use super::margin::stored_margin;
 use super::{Harm, severity};
-use crate::fault_search::{FaultSearch, Hit, remove_clients};
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
+use crate::tolerance::{Precision, Question, Search, Sizes, broken_in, remove_clients};
 use fencepost_model::Plan;
+use fencepost_sweep::store::StoredMargin;
 use fencepost_sweep::{Crash, StandingKind, catch_panic};
 use std::sync::Arc;
 
 /// The result of searching one scenario variant with the sizes that its file gives.
-#[derive(Default)]
-pub(super) struct RowSearch {
+pub(super) struct RowSearch<'r, 'a> {
+    target: &'r SearchTarget<'a>,
+    search: Search<'a>,
     pub findings: SearchFindings,
-    /// The attempt that did the worst harm.
-    pub hit: Option<Hit>,
     /// The reason why the search cannot vouch for what it did not find; `None` if it can.
     pub doubt: Option<String>,
 }
 
-impl RowSearch {
-    pub fn run(search: &mut FaultSearch<'_>) -> RowSearch {
-        let hits = catch_panic(|| search.as_written()).and_then(|hits| hits);
-        let mut findings = search.findings.clone();
-        findings.first_crash = hits.as_ref().err().map(|message| Crash { seed: 0, message: message.clone() });
-        let crash = hits.as_ref().err().map(|message| format!("a bug in fencepost: {message}"));
-        let doubt = crash.or_else(|| search.doubt(None, &|_| true));
-        RowSearch { findings, hit: hits.into_iter().flatten().next(), doubt }
-    }
+/// The answer for one harm that was done.
+pub(super) struct HarmLimit {
+    /// `None` if the search cannot vouch for the safe size.
+    pub margin: Option<StoredMargin>,
+    /// The run that fails just beyond the margin, with only the faults and the clients that it needs.
+    pub found: FoundViolation,
+}
 
-    pub fn count(&mut self, target: &SearchTarget<'_>, plan: Plan) {
-        let plan = Arc::new(plan);
-        self.findings.count(&plan, target.run(&plan, false), target);
+impl<'r, 'a> RowSearch<'r, 'a> {
+    pub fn run(target: &'r SearchTarget<'a>, mut search: Search<'a>) -> Self {
+        let crash = catch_panic(|| search.run(Sizes::Written)).flatten().err();
+        let mut findings = search.findings().clone();
+        findings.runs = search.runs();
+        findings.first_crash = crash.clone().map(|message| Crash { seed: 0, message });
+        let doubt =
+            crash.map(|message| format!("a bug in fencepost: {message}")).or_else(|| search.doubt(&|_| true));
+        RowSearch { target, search, findings, doubt }
     }
 
     /// The violations from worst to mildest.
@@ -39,14 +44,56 @@ impl RowSearch {
         found
     }
 
-    pub fn worst(&self, harm: Harm) -> Option<&FoundViolation> {
-        self.sorted().into_iter().find(|found| Harm::of_property(found.property) == harm)
+    /// Asks for the margin of a harm; `None` if it is not done. `seeds` are tried if the search has not found it.
+    pub fn limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
+        if self.findings.has_fatal_run() || self.findings.first_crash.is_some() {
+            return None;
+        }
+        let is_wanted = |property: &str| Harm::of_property(property) == harm;
+        let question = Question {
+            harm: &is_wanted,
+            sizes: Sizes::Written,
+            precision: Precision::TwoDigits,
+            marks: &[],
+            seeks_upper_limit: true,
+        };
+        let runs = self.search.runs();
+        let mut answer = self.search.answer(question).ok()?;
+        if answer.limit.is_none() {
+            let does_harm = |seed: &u64| {
+                let plan = Arc::new(self.target.plan(*seed));
+                let broken = self.target.run(&plan, false).map(|run| broken_in(self.target, &plan, &run));
+                broken.is_ok_and(|broken| broken.keys().any(|property| is_wanted(property)))
+            };
+            let seed = seeds.into_iter().find(does_harm)?;
+            self.search.add_seed(seed);
+            answer = self.search.answer(question).ok()?;
+        }
+        let limit = answer.limit?;
+        let found = trimmed(self.target, &FoundViolation::of(limit.property, limit.run.clone()));
+        let mut margin = stored_margin(self.target, &limit, &found);
+        margin.runs = self.search.runs() - runs;
+        let is_vouched_for = margin.safe.is_none() || answer.doubt.is_none();
+        Some(HarmLimit { margin: is_vouched_for.then_some(margin), found })
+    }
+
+    /// The run that tells the story of a harm. It is the one at the margin, unless another breaks a promise of the lock.
+    pub fn story(&self, harm: Harm, limit: Option<&HarmLimit>) -> Option<FoundViolation> {
+        let worst = self.sorted().into_iter().find(|found| Harm::of_property(found.property) == harm);
+        let is_inside = |found: &FoundViolation| found.standing == StandingKind::Inside;
+        match (limit, worst) {
+            (Some(limit), Some(worst)) if is_inside(&limit.found) != is_inside(worst) => {
+                Some(trimmed(self.target, worst))
+            }
+            (Some(limit), _) => Some(limit.found.clone()),
+            (None, worst) => worst.map(|worst| trimmed(self.target, worst)),
+        }
     }
 }
 
 /// The same violation in a run without the faults and the clients that it does not need. Two clients stay, because
 /// a story in which one overtakes itself is hard to follow.
-pub(super) fn trimmed(target: &SearchTarget<'_>, found: &FoundViolation) -> FoundViolation {
+fn trimmed(target: &SearchTarget<'_>, found: &FoundViolation) -> FoundViolation {
     let mut shortest = found.clone();
     if found.is_fatal() {
         return shortest;

@@ -22,6 +22,8 @@ pub struct Job {
     pub servers: Option<u64>,
     /// The longest time that a message travels one way.
     pub latency: Option<Span>,
+    /// The time after which a holder gives up a write to the data.
+    pub write_timeout: Option<Span>,
 }
 
 /// A value to give to each lock.

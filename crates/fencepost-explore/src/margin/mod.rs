@@ -1,9 +1,7 @@
 //! Measures margins: the largest fault that a lock tolerates, and the smallest that breaks it.
 //!
-//! A single fault of a fixed size is injected at the points of a short fault-free run in turn, and wherever the
-//! grid's search puts it. A grid of sizes is
-//! tried first, because a lock that is safe at one size may break at a smaller one. Wherever the verdict
-//! changes, the threshold is bisected. The result is shown next to the lock's own claim. Running many seeds
+//! The [search](crate::tolerance) is asked about a single fault. A grid of sizes is tried too, because a lock that
+//! breaks at one size may be safe at a larger one. The result is shown next to the lock's own claim. Running many seeds
 //! gives a failure rate rather than a margin.
 
 mod rate;
@@ -13,15 +11,15 @@ pub use crate::axis::Axis;
 #[doc(hidden)]
 pub use crate::axis::numbered;
 pub(crate) use crate::axis::{deaths, drift, server_machines};
-pub use crate::fault_search::FailingRun;
-pub(crate) use crate::fault_search::broken_in;
+pub use crate::tolerance::FailingRun;
+pub(crate) use crate::tolerance::broken_in;
 pub use rate::{Rate, rates};
 pub use threshold::{PropertyThreshold, ThresholdPattern};
 
-use crate::fault_search::{FaultSearch, amount};
 use crate::search::SearchTarget;
-use fencepost_sweep::{StopFlag, threads};
-use threshold::{find_threshold, with_names};
+use crate::tolerance::amount;
+use fencepost_sweep::StopFlag;
+use threshold::Scale;
 
 #[derive(Clone, Debug)]
 pub struct MarginOptions {
@@ -90,23 +88,19 @@ pub fn margin(
     on_progress: &mut dyn FnMut(&MarginProgress),
 ) -> Result<Margin, String> {
     let values = grid(options);
-    let mut search = FaultSearch::along(target, (axis, options.against), threads(None), stop);
+    let mut search = Scale::of(target, axis, options, stop);
     let (mut grid, mut thresholds, of_grid) = (Vec::new(), Vec::new(), values.len());
     for value in values {
-        let mut broken = Vec::new();
-        for property in properties {
-            broken.extend(search.at(value, &|it| it == *property)?.map(|_| *property));
-        }
-        broken.sort_unstable();
+        let broken = Vec::from_iter(search.at(value)?.into_keys().filter(|it| properties.contains(it)));
         grid.push((value, broken));
         on_progress(&MarginProgress { value, measured: grid.len(), of_grid, runs: search.runs() });
     }
     for property in properties {
-        let (shape, failing_run) = find_threshold(&mut search, &grid, property, options.resolution)?;
+        let (shape, failing_run) = search.threshold(&grid, property)?;
         thresholds.push(PropertyThreshold {
             property,
             shape,
-            failing_run: failing_run.map(|run| with_names(target, property, run)),
+            failing_run,
             formula: formula(target, axis, property),
         });
         let (value, measured) = (options.to, of_grid + thresholds.len());

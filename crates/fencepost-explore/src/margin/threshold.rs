@@ -1,11 +1,10 @@
 //! Finds the values at which a lock changes from safe to broken.
 
-use super::{ClaimedTolerance, FailingRun};
-use crate::fault_search::{Edge, FaultSearch, between, broken_in};
+use super::{Axis, ClaimedTolerance, FailingRun, MarginOptions};
 use crate::search::SearchTarget;
-use fencepost_model::{FaultParameter, Placement, Target};
-use fencepost_sim::FaultOutcome;
-use std::sync::Arc;
+use crate::tolerance::{Broken, Precision, Question, Search, Sizes};
+use fencepost_sweep::{StopFlag, threads};
+use std::collections::BTreeMap;
 
 /// The values of a fault size or setting at which one property starts to break.
 #[derive(Clone, Debug)]
@@ -41,74 +40,129 @@ pub enum ThresholdPattern {
     Unclear,
 }
 
-/// Finds the thresholds of a property, by halving wherever the verdict changes along the grid. Also returns the run
-/// that fails next to the first of them.
-pub(super) fn find_threshold(
-    search: &mut FaultSearch<'_>,
-    grid: &[(u64, Vec<&'static str>)],
-    property: &'static str,
-    resolution: u64,
-) -> Result<(ThresholdPattern, Option<FailingRun>), String> {
-    let wanted = &|it: &str| it == property;
-    let (mut changes, mut failing) = (Vec::new(), None);
-    for ((low, below), (high, above)) in grid.iter().zip(&grid[1..]) {
-        let (breaks, safe) = match (below.contains(&property), above.contains(&property)) {
-            (true, false) => (*low, *high),
-            (false, true) => (*high, *low),
-            _ => continue,
-        };
-        if let Some(hit) = search.at(breaks, wanted)? {
-            let edge = search
-                .narrow(Edge { safe, breaks, hit }, wanted, |low, high| between(low, high, resolution))?;
-            changes.push((edge.safe, edge.breaks));
-            failing.get_or_insert(edge.hit);
-        }
-    }
-    let pattern = match changes[..] {
-        [] if grid.iter().all(|(_, broken)| broken.contains(&property)) => {
-            failing = search.at(grid[0].0, wanted)?;
-            ThresholdPattern::Broken
-        }
-        [] if search.placements() == 0 => ThresholdPattern::Untried,
-        [] if grid.iter().any(|(value, _)| search.doubt(Some(*value), wanted).is_some()) => {
-            ThresholdPattern::Unclear
-        }
-        [] => ThresholdPattern::Safe,
-        _ if changes.iter().any(|(safe, _)| search.doubt(Some(*safe), wanted).is_some()) => {
-            ThresholdPattern::Unclear
-        }
-        [(safe, breaks)] if safe < breaks => ThresholdPattern::Below { safe, breaks },
-        [(safe, breaks)] => ThresholdPattern::Above { breaks, safe },
-        _ => ThresholdPattern::NotMonotone(
-            changes.iter().map(|&(one, other)| (one.min(other), one.max(other))).collect(),
-        ),
-    };
-    Ok((pattern, failing.and_then(|mut hit| hit.broken.remove(property))))
+/// The searches along an axis: one for all sizes of a fault, or one for each value of a setting.
+pub(super) struct Scale<'r, 'a> {
+    target: &'r SearchTarget<'a>,
+    axis: Axis,
+    options: &'r MarginOptions,
+    stop: &'a StopFlag,
+    searches: BTreeMap<Option<u64>, Search<'a>>,
 }
 
-/// The same failure with the client's name in place of `holder`, which is how readers of the JSON result know it.
-pub(super) fn with_names(target: &SearchTarget<'_>, property: &str, mut failing: FailingRun) -> FailingRun {
-    let target = target.with_settings(failing.plan.variant.settings.clone());
-    let is_at_holder =
-        matches!(&failing.plan.faults[..], [only] if only.what.target() == Some(&Target::Holder));
-    let run = is_at_holder.then(|| target.run(&failing.plan, false).ok()).flatten();
-    let Some(FaultOutcome::Fired { target: name, .. }) = run.and_then(|mut run| run.fault_outcomes.pop())
-    else {
-        return failing;
-    };
-    let mut plan = (*failing.plan).clone();
-    if let Some(FaultParameter::Who(who)) = plan.faults[0].what.parameter_mut("who") {
-        *who = Target::Named(name.to_string());
+/// A change of the verdict, with the run that fails next to it.
+struct Change {
+    safe: u64,
+    breaks: u64,
+    run: FailingRun,
+}
+
+impl<'r, 'a> Scale<'r, 'a> {
+    pub fn of(
+        target: &'r SearchTarget<'a>,
+        axis: Axis,
+        options: &'r MarginOptions,
+        stop: &'a StopFlag,
+    ) -> Self {
+        Scale { target, axis, options, stop, searches: BTreeMap::new() }
     }
-    let mut plans = vec![plan.clone()];
-    if let Placement::AtPoint(point) = &mut plan.faults[0].place {
-        (point.who, point.nth) = (Some(name.to_string()), 1);
-        plans.push(plan);
+
+    pub fn runs(&self) -> u64 {
+        self.searches.values().map(Search::runs).sum()
     }
-    for plan in plans.into_iter().map(Arc::new) {
-        let again =
-            target.run(&plan, false).ok().and_then(|run| broken_in(&target, &plan, &run).remove(property));
-        failing = again.unwrap_or(failing);
+
+    pub fn placements(&self) -> usize {
+        self.searches.values().map(Search::placements).max().unwrap_or(0)
     }
-    failing
+
+    /// The search for this value of the axis, and the size of its fault.
+    fn search(&mut self, value: u64) -> (&mut Search<'a>, u64) {
+        let is_setting = self.axis.setting().is_some();
+        let (fault, size) = self.options.against.filter(|_| is_setting).unwrap_or((self.axis, value));
+        let new =
+            || Search::along(&self.axis.with_setting_at(self.target, value), fault, threads(None), self.stop);
+        (self.searches.entry(is_setting.then_some(value)).or_insert_with(new), size)
+    }
+
+    /// The properties that break at this value, each with the first run that shows it.
+    pub fn at(&mut self, value: u64) -> Result<Broken, String> {
+        let (search, size) = self.search(value);
+        Ok(search.failures(Sizes::exactly(size))?.into_iter().rev().flatten().collect())
+    }
+
+    /// Finds the thresholds of a property, and the run that fails next to the first of them.
+    pub fn threshold(
+        &mut self,
+        grid: &[(u64, Vec<&'static str>)],
+        property: &'static str,
+    ) -> Result<(ThresholdPattern, Option<FailingRun>), String> {
+        let mut points =
+            Vec::from_iter(grid.iter().map(|(value, broken)| (*value, broken.contains(&property))));
+        let mut changes = Vec::new();
+        let (from, to) = (points[0].0, points[points.len() - 1].0);
+        // The first threshold of a fault may lie between two safe sizes of the grid.
+        if self.axis.setting().is_none()
+            && let Some(first) = self.change_of_size(from, to, property)?
+        {
+            points.retain(|(value, _)| *value > first.safe.max(first.breaks));
+            points.insert(0, (first.safe.max(first.breaks), first.safe <= first.breaks));
+            changes.extend((first.safe != first.breaks).then_some(first));
+        }
+        for (low, high) in points.iter().zip(&points[1..]).filter(|(low, high)| low.1 != high.1) {
+            let (safe, breaks) = if low.1 { (high.0, low.0) } else { (low.0, high.0) };
+            changes.extend(self.change_between(safe, breaks, property, changes.first())?);
+        }
+        let has_doubt = self.searches.values().any(|search| search.doubt(&|it| it == property).is_some());
+        let pattern = match &changes[..] {
+            [] if points.iter().all(|(_, breaks)| *breaks) => {
+                return Ok((ThresholdPattern::Broken, self.at(from)?.remove(property)));
+            }
+            [] if self.placements() == 0 && !self.stop.is_raised() => ThresholdPattern::Untried,
+            _ if has_doubt => ThresholdPattern::Unclear,
+            [] if points.iter().any(|(_, breaks)| *breaks) => ThresholdPattern::Unclear,
+            [] => ThresholdPattern::Safe,
+            &[Change { safe, breaks, .. }] if safe < breaks => ThresholdPattern::Below { safe, breaks },
+            &[Change { safe, breaks, .. }] => ThresholdPattern::Above { breaks, safe },
+            all => ThresholdPattern::NotMonotone(
+                all.iter().map(|it| (it.safe.min(it.breaks), it.safe.max(it.breaks))).collect(),
+            ),
+        };
+        Ok((pattern, changes.into_iter().next().map(|change| change.run)))
+    }
+
+    /// The search's answer for a range of sizes. Both ends of the change are equal if no size is safe.
+    fn change_of_size(&mut self, least: u64, most: u64, property: &str) -> Result<Option<Change>, String> {
+        let question = Question {
+            harm: &|it| it == property,
+            sizes: Sizes::Between { least, most },
+            precision: Precision::Within(self.options.resolution),
+            marks: &[],
+            seeks_upper_limit: true,
+        };
+        let limit = self.search(least).0.answer(question)?.limit;
+        Ok(limit.map(|limit| {
+            let breaks = limit.breaks.unwrap_or(least);
+            Change { safe: limit.safe.unwrap_or(breaks), breaks, run: limit.run }
+        }))
+    }
+
+    /// Halves between two neighbours of the grid, with a whole search at each value. `first` is the first change so far.
+    fn change_between(
+        &mut self,
+        mut safe: u64,
+        mut breaks: u64,
+        property: &str,
+        first: Option<&Change>,
+    ) -> Result<Option<Change>, String> {
+        let precision = Precision::Within(self.options.resolution);
+        let Some(mut run) = self.at(breaks)?.remove(property).or(first.map(|it| it.run.clone())) else {
+            return Ok(None);
+        };
+        while let Some(middle) = precision.between(safe.min(breaks), safe.max(breaks), 1) {
+            match self.at(middle)?.remove(property) {
+                Some(failing) => (breaks, run) = (middle, failing),
+                None => safe = middle,
+            }
+        }
+        Ok(Some(Change { safe, breaks, run }))
+    }
 }

@@ -9,6 +9,7 @@ use crate::search::{
     SearchFindings, SearchOptions, SearchProgress, SearchTarget, SystematicOptions, SystematicStrategy,
     search,
 };
+use crate::tolerance::placements;
 use fencepost_model::{Assumption, Claim, Distribution, Plan, PlannedFault, Span, Target};
 use fencepost_sweep::{StandingKind, StopFlag};
 use std::sync::Arc;
@@ -110,7 +111,7 @@ fn try_extreme_faults(
     ];
     for (axis, size) in sizes {
         for faults in
-            axis.placements(&baseline, &recorded, None, size).into_iter().take_while(|_| !stop.is_raised())
+            placements(axis, &baseline, &recorded, size).into_iter().take_while(|_| !stop.is_raised())
         {
             run_with_faults(target, &baseline, faults, findings);
         }

@@ -3,6 +3,7 @@
 use super::SearchTarget;
 use crate::ViolationSignature;
 use crate::signature::severity_rank;
+use crate::tolerance::FailingRun;
 use fencepost_model::{Instant, Plan, Roster, Span, UnclearReason, Verdict, Violation};
 use fencepost_sim::{BranchResult, RunResult};
 use fencepost_sweep::{Crash, StandingKind};
@@ -171,6 +172,12 @@ impl SearchFindings {
 }
 
 impl FoundViolation {
+    pub(crate) fn of(property: &'static str, run: FailingRun) -> FoundViolation {
+        let FailingRun { plan, violation, roster } = run;
+        let standing = StandingKind::of(&violation.standing);
+        FoundViolation { property, standing, runs: 1, run: 1, plan, violation, roster }
+    }
+
     /// Whether the run hangs or ends the process, so that nothing else is known about it.
     pub fn is_fatal(&self) -> bool {
         self.violation.ends_the_run()

@@ -18,6 +18,7 @@ mod target;
 
 pub use findings::{FoundViolation, SearchFindings};
 pub use menu::Deviation;
+pub(crate) use named_places::named;
 pub use named_places::{NamedPlace, NamedPlaces};
 pub use part::PartialStrategy;
 pub use random::RandomStrategy;
@@ -25,6 +26,7 @@ pub(crate) use random::names_any_client;
 pub use state::{ResumedSearch, SearchState, StateError};
 pub use strategy::Strategy;
 pub use systematic::{PlaceScope, SystematicOptions, SystematicStrategy};
+pub(crate) use target::SearchRun;
 pub use target::SearchTarget;
 
 use fencepost_sim::Interruption;

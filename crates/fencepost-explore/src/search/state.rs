@@ -11,8 +11,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 /// Formats 1 and 2 have `what` instead of `search`. Format 1 also lacks `first-crash` and `unclear`.
-/// Up to format 3, the plans have format 1.
-const FORMAT: u32 = 5;
+/// Up to format 3, the plans have format 1. From format 6 on, they can have format 4.
+const FORMAT: u32 = 6;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

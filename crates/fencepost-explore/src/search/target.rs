@@ -34,6 +34,15 @@ pub struct SearchTarget<'a> {
     pub(super) is_shipped_scenario: bool,
 }
 
+/// The way in which the search for tolerances runs a plan.
+#[derive(Clone, Copy)]
+pub(crate) struct SearchRun {
+    /// See [`RunOptions::early_tail`].
+    pub early_tail: bool,
+    /// See [`Topology::outlined`].
+    pub is_outlined: bool,
+}
+
 impl<'a> SearchTarget<'a> {
     /// Prepares the variant of this name. Fails if the scenario has no such variant.
     pub fn new(
@@ -120,10 +129,6 @@ impl<'a> SearchTarget<'a> {
         plan
     }
 
-    pub(crate) fn has_replicas(&self) -> bool {
-        self.ruled.machines.iter().any(|machine| machine.role == "replica")
-    }
-
     pub fn claims(&self) -> &[Claim] {
         &self.rules.claims
     }
@@ -183,10 +188,13 @@ impl<'a> SearchTarget<'a> {
     }
 
     /// Runs a plan whose workload may have been edited, and measures who got the lock when.
-    pub(crate) fn measured(&self, plan: &Arc<Plan>, early_tail: bool) -> Result<RunResult, String> {
-        let options = RunOptions { measure: true, compare: false, early_tail, ..self.options(false) };
+    pub(crate) fn for_search(&self, plan: &Arc<Plan>, how: SearchRun) -> Result<RunResult, String> {
+        let SearchRun { early_tail, is_outlined } = how;
+        let places = if is_outlined { FaultPlaceListing::Listed } else { FaultPlaceListing::Off };
+        let options = RunOptions { measure: true, compare: false, early_tail, places, ..self.options(false) };
         self.monitored(plan, || {
-            self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options)
+            let topology = if is_outlined { self.topology(plan).outlined() } else { self.topology(plan) };
+            self.run_here(&topology, &mut RunBuffers::default(), plan, options)
         })
     }
 

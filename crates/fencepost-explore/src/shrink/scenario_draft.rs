@@ -1,10 +1,10 @@
 //! An editable scenario that reproduces one run. Shrinking removes parts of it and writes it as a file.
 
 use super::regression::Regression;
-use crate::fault_search::DRAWN_AS;
+use crate::tolerance::DRAWN_AS;
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{CaseId, Commit, Distribution, Gate, Plan, PlannedFault, SettingValue, Settings, Span};
-use fencepost_scenario::{SCENARIO_FORMAT, STRICT_FORMAT, Scenario, Variant, parse, write_fault};
+use fencepost_scenario::{Scenario, Variant, parse, write_fault};
 use fencepost_sweep::Catalogue;
 use fencepost_sweep::selection::origin::origin_of;
 use std::collections::BTreeMap;
@@ -94,7 +94,7 @@ impl ScenarioDraft {
         let defaults = Settings::defaults(variant.descriptor.settings);
         let settings = plan.variant.settings.iter().filter(|(name, value)| defaults.get(name) != Some(value));
         ScenarioDraft {
-            format: if plan.has_harsh_io() { SCENARIO_FORMAT } else { STRICT_FORMAT },
+            format: Scenario::format_to_repeat(plan),
             title: scenario.title.clone(),
             about: scenario.about.clone(),
             drawn_as: drawn_as(&plan.case, &file),
@@ -253,6 +253,7 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
         ("workload", "ordered", (work.ordered != usual.ordered).then(|| work.ordered.into())),
         ("workload", "readers", (work.readers != usual.readers).then(|| share(work.readers))),
         ("workload", "ask-status", (work.ask_status != usual.ask_status).then(|| share(work.ask_status))),
+        ("workload", "last-arrives", work.last_arrives.map(|it| it.to_string().into())),
         ("workload", "skip-idle", (work.skips_idle != usual.skips_idle).then(|| work.skips_idle.into())),
         ("workload", "transport", (work.datagrams && !usual.datagrams).then(|| "datagram".into())),
         (

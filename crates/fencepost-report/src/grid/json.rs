@@ -1,12 +1,33 @@
 //! The grid as one event of `run --format json`.
 
-use fencepost_explore::grid::{Cell, Column, Doubt, Failure, Grid, GridLock};
+use super::short::{FaultFamily, ShortCell, ShortGrid};
+use fencepost_explore::grid::{Cell, Column, Doubt, Failure, Grid, GridLock, GridTable};
 use fencepost_sweep::store::StoredMargin;
 use serde_json::{Value, json};
 
 /// Formats the event `grid` with its line break.
 pub fn json_line(grid: &Grid) -> String {
-    format!("{}\n", json!({ "event": "grid", "cells": grid.cells().map(cell).collect::<Vec<_>>() }))
+    let cells = Vec::from_iter(grid.cells().map(cell));
+    let answers = Vec::from_iter(grid.tables.iter().flat_map(answers));
+    format!("{}\n", json!({ "event": "grid", "cells": cells, "answers": answers }))
+}
+
+/// The cells of the short grid, row by row.
+fn answers(table: &GridTable) -> Vec<Value> {
+    let grid = ShortGrid::of(table);
+    let answer = |(row, lock): (usize, &GridLock), (family, cells): &(FaultFamily, Vec<ShortCell<'_>>)| {
+        let cell = &cells[row];
+        json!({
+            "variant": lock.head.variant,
+            "faults": family.word(),
+            "text": cell.text,
+            "damage": cell.damage.word(),
+            "margin": cell.margin.map(margin),
+            "other_harms": cell.others.iter().map(|it| json!({ "harm": it.harm, "margin": it.margin.map(margin) })).collect::<Vec<_>>(),
+        })
+    };
+    let rows = table.locks.iter().enumerate();
+    rows.flat_map(|row| grid.columns.iter().map(move |column| answer(row, column))).collect()
 }
 
 fn cell((lock, column, cell): (&GridLock, &Column, &Cell)) -> Value {
@@ -25,6 +46,7 @@ fn cell((lock, column, cell): (&GridLock, &Column, &Cell)) -> Value {
         "not_offered": cell.not_offered,
         "unclear": unclear,
         "margin": cell.margin.as_ref().map(margin),
+        "margins": cell.margins.iter().map(margin).collect::<Vec<_>>(),
         "longest_outage": cell.longest_outage.map(|(outage, _)| outage),
     })
 }
@@ -32,6 +54,7 @@ fn cell((lock, column, cell): (&GridLock, &Column, &Cell)) -> Value {
 fn margin((margin, case): &(StoredMargin, String)) -> Value {
     let mut value = json!(margin);
     value["case"] = json!(case);
+    value["harm"] = json!(margin.harm());
     value
 }
 

@@ -1,13 +1,13 @@
 //! The words for the margin and the longest outage of a cell.
 
 use crate::formatting::{decimal, in_words};
-use fencepost_explore::grid::{Cell, Column, Doubt, Harm};
+use fencepost_explore::grid::{Cell, Column, Doubt};
 use fencepost_model::{FaultImpact, FaultKind, Span};
 use fencepost_sweep::store::StoredMargin;
 
 /// The first words of a margin, each with its meaning.
 pub(super) const LEGEND: [(&str, &str); 5] = [
-    ("over", "a larger fault breaks it; at this size the search finds nothing"),
+    ("over", "a larger fault does the harm above; at this size the search finds none"),
     ("under", "it breaks if the crashed machine is back sooner"),
     (ANY_SIZE, "no size of the fault was found to be safe"),
     (NO_FAULT, "it breaks without a fault too"),
@@ -23,7 +23,7 @@ pub(super) const OUTAGE: (&str, &str) =
 
 /// The margin in a few words, such as `over 1.7 s`. `None` if nothing broke, or no margin was looked for.
 pub(crate) fn short(cell: &Cell) -> Option<String> {
-    let Some((margin, _)) = &cell.margin else {
+    let Some((margin, _)) = cell.worst_margin() else {
         let was_sought =
             !cell.failures.is_empty() && cell.searched.is_some() && cell.longest_outage.is_some();
         return was_sought.then(|| NOT_KNOWN.to_owned());
@@ -40,7 +40,7 @@ pub(crate) fn short(cell: &Cell) -> Option<String> {
 /// The margin with its fault, such as `pause over 1.7 s`.
 pub(crate) fn long(cell: &Cell) -> Option<String> {
     let short = short(cell)?;
-    Some(match cell.margin.as_ref().and_then(|(margin, _)| kind(margin)).map(FaultKind::facts) {
+    Some(match cell.worst_margin().and_then(|(margin, _)| kind(margin)).map(FaultKind::facts) {
         None => short,
         Some(facts) if short == ANY_SIZE => format!("any {}", facts.noun),
         Some(facts) => {
@@ -50,49 +50,29 @@ pub(crate) fn long(cell: &Cell) -> Option<String> {
     })
 }
 
-/// The margin of a cell whose data is at risk, in words that need no legend. It has a size only if `is_smallest` says that
-/// no cell beside it can have a smaller one.
-pub(super) fn plain(cell: &Cell, is_smallest: bool) -> String {
-    let unknown = || "unsafe".to_owned();
-    let Some((margin, _)) = &cell.margin else { return unknown() };
+/// A margin in words that need no legend, such as `pause > 8.3 s`. `None` if the harm needs no fault.
+pub(super) fn plain(margin: &StoredMargin) -> Option<String> {
     let is_upper_limit = margin.safe < margin.breaks;
-    let noun = match kind(margin) {
-        None => return unknown(),
-        Some(FaultKind::Partition) => "cut",
-        Some(FaultKind::Jump) => "jump",
-        Some(kind) if kind.facts().impact != FaultImpact::Crash => kind.facts().noun,
-        Some(_) if margin.safe.is_none() => "crash",
-        Some(_) if is_upper_limit => "downtime",
-        Some(_) => "restart",
+    let noun = match kind(margin)? {
+        FaultKind::Partition => "cut",
+        FaultKind::Jump => "jump",
+        FaultKind::Skew => "skew",
+        kind if kind.facts().impact != FaultImpact::Crash => kind.facts().noun,
+        _ if margin.safe.is_none() => "crash",
+        _ if is_upper_limit => "downtime",
+        _ => "restart",
     };
-    match margin.safe {
-        // The smallest fault did a milder harm, so the data may still have a margin.
-        None if Harm::of_property(&margin.property) > Harm::Exclusion => unknown(),
-
-        None => format!("any {noun}"),
-        Some(_) if !is_smallest => unknown(),
-        Some(safe) => {
-            let faults = if margin.times > 1 { format!("{} {noun}s", margin.times) } else { noun.to_owned() };
-            format!("{faults} {} {}", if is_upper_limit { '>' } else { '<' }, size(margin, safe))
-        }
-    }
-}
-
-/// A key that puts the cell first whose margin protects least.
-pub(super) fn rank(cell: &Cell) -> (u8, u64) {
-    match cell.margin.as_ref().map(|(margin, _)| (margin, margin.safe)) {
-        Some((margin, None)) if Harm::of_property(&margin.property) <= Harm::Exclusion => {
-            (0, margin.fault.is_some().into())
-        }
-        None | Some((_, None)) => (1, 0),
-        Some((margin, Some(safe))) if Some(safe) > margin.breaks => (2, u64::MAX - safe),
-        Some((_, Some(safe))) => (3, safe),
-    }
+    let plural = if noun.ends_with("sh") { "es" } else { "s" };
+    let faults = if margin.times > 1 { format!("{} {noun}{plural}", margin.times) } else { noun.to_owned() };
+    Some(match margin.safe {
+        None => format!("any {faults}"),
+        Some(safe) => format!("{faults} {} {}", if is_upper_limit { '>' } else { '<' }, size(margin, safe)),
+    })
 }
 
 /// Says how often the fault has to strike at the margin; `None` if once is enough.
 pub(super) fn times(cell: &Cell) -> Option<String> {
-    let (margin, _) = cell.margin.as_ref().filter(|(margin, _)| margin.safe.is_some() && margin.times > 1)?;
+    let (margin, _) = cell.worst_margin().filter(|(margin, _)| margin.times > 1)?;
     Some(if margin.times == 2 { "twice".to_owned() } else { format!("{} times", margin.times) })
 }
 
@@ -121,5 +101,9 @@ pub(crate) fn lines(column: &Column, cell: Option<&Cell>) -> impl Iterator<Item 
         .filter(|_| !column.faults.is_empty())
         .and_then(outage)
         .map(|outage| format!("{} {outage}", OUTAGE.0));
-    cell.and_then(long).into_iter().chain(outage)
+    let with_harm = |cell: &Cell| match (&cell.failures[..], cell.worst_margin()) {
+        ([_, _, ..], Some((margin, _))) => Some(format!("{}: {}", margin.harm().word(), long(cell)?)),
+        _ => long(cell),
+    };
+    cell.and_then(with_harm).into_iter().chain(outage)
 }

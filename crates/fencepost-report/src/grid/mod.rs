@@ -5,6 +5,7 @@
 mod json;
 pub(crate) mod margin;
 mod markdown;
+pub(crate) mod other_harms;
 pub(crate) mod safety;
 pub(crate) mod settings;
 pub(crate) mod short;

@@ -38,10 +38,10 @@ pub(crate) fn sentence(table: &GridTable) -> String {
         true => format!("faults up to {}", as_set(most)),
         false => format!("largest faults {} to {}", as_set(least), as_set(most)),
     });
-    format!(
-        "Settings: {}.",
-        Vec::from_iter(facts.map(|fact| described(&places, fact)).into_iter().chain(faults)).join(", ")
-    )
+    let timeouts = distinct(places.iter().filter_map(|(.., job)| job.write_timeout).map(as_set));
+    let timeout = (!timeouts.is_empty()).then(|| format!("writes time out after {}", timeouts.join(" or ")));
+    let facts = facts.map(|fact| described(&places, fact)).into_iter();
+    format!("Settings: {}.", Vec::from_iter(facts.chain(timeout).chain(faults)).join(", "))
 }
 
 /// The sentence for the terminal. No line ends between a number and its unit.

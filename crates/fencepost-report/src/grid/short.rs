@@ -1,6 +1,6 @@
 //! The short grid: for each lock and each family of faults, whether the data is safe, and else from which size it is not.
 //!
-//! Each of its cells is the worst of some cells of the full grid.
+//! Each of its cells is the worst of some cells of the full grid. Its count and its size are about damaged data alone.
 
 use super::margin;
 use super::safety::{is_stall, unsafe_harms};
@@ -8,10 +8,12 @@ use super::settings::without_twins;
 use super::words::Tone;
 use crate::assumption_cure::margin_cause;
 use crate::formatting::distinct;
-use fencepost_explore::grid::{Cell, CellVerdict, Column, Doubt, GridLock, GridTable};
+use fencepost_explore::grid::{Cell, CellVerdict, Doubt, GridLock, GridTable, Harm};
 use fencepost_model::{FaultImpact, FaultKind};
+use fencepost_sweep::store::StoredMargin;
 
 pub(crate) const QUESTION: &str = "Which faults can damage the data?";
+pub(crate) const AT_RISK: &str = "at risk";
 
 fencepost_model::named! {
     /// A column of the short grid.
@@ -21,8 +23,10 @@ fencepost_model::named! {
         None = "no fault",
         /// a holder or a server dies
         Crash = "crash",
-        /// messages are cut off or held up
+        /// clients and the lock's servers are cut off from each other, and the holder still reaches the data
         Partition = "partition",
+        /// the holder is cut off from the data too, and TCP delivers its write afterwards
+        LateWrite = "late write",
         /// a clock is wrong
         Skew = "clock skew",
         /// a holder or a server stops for a while
@@ -44,20 +48,52 @@ impl FaultFamily {
         }
     }
 
-    fn of_column(column: &Column) -> FaultFamily {
-        match distinct(column.faults.iter().map(|word| FaultFamily::of_fault(word)))[..] {
+    fn of_column(table: &GridTable, index: usize) -> FaultFamily {
+        let mut cells = table.locks.iter().filter_map(|lock| lock.cells[index].as_ref());
+        let cuts_off_data = cells.any(|cell| cell.job.is_some_and(|job| job.write_timeout.is_some()));
+        match distinct(table.columns[index].faults.iter().map(|word| FaultFamily::of_fault(word)))[..] {
             [] => FaultFamily::None,
+            [FaultFamily::Partition] if cuts_off_data => FaultFamily::LateWrite,
             [only] => only,
             _ => FaultFamily::Other,
         }
     }
 }
 
+fencepost_model::named! {
+    /// The answer to the question of the short grid.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum Damage {
+        /// a run has damaged the data
+        Done = "done",
+        /// neither the random runs nor the search have damaged the data
+        RuledOut = "ruled-out",
+        /// the runs do not show either
+        Unknown = "unknown",
+    }
+}
+
+/// A margin, and the run that fails just beyond it.
+pub(crate) type Margin = (StoredMargin, String);
+
 pub(crate) struct ShortCell<'a> {
     pub text: String,
     pub tone: Tone,
-    /// The cell of the full grid that has the smallest margin; `None` if the data was not at risk.
+    pub damage: Damage,
+    /// The cell of the full grid in which the data has its smallest margin; `None` if it was not damaged.
     pub worst: Option<&'a Cell>,
+    /// `None` if the data was not damaged, or a smaller margin is not ruled out.
+    pub margin: Option<&'a Margin>,
+    pub others: Vec<OtherHarm<'a>>,
+}
+
+/// A harm that is not damage to the data.
+pub(crate) struct OtherHarm<'a> {
+    pub harm: Harm,
+    /// `None` if it is not known.
+    pub margin: Option<&'a Margin>,
+    /// Whether a lock got stuck, and no fault beyond its assumptions explains that.
+    pub is_stall: bool,
 }
 
 pub(crate) struct ShortGrid<'a> {
@@ -75,19 +111,19 @@ impl<'a> ShortGrid<'a> {
         let (known, unknown): (Vec<usize>, Vec<usize>) = (0..table.columns.len()).partition(has_runs);
         let column = |family: FaultFamily| {
             let mut indexes = known.clone();
-            indexes.retain(|it| FaultFamily::of_column(&table.columns[*it]) == family);
+            indexes.retain(|it| FaultFamily::of_column(table, *it) == family);
             if family == FaultFamily::Other || (family != FaultFamily::None && !indexes.is_empty()) {
                 indexes.extend(&unknown);
             }
             let indexes = Some(indexes).filter(|all| !all.is_empty())?;
             let cells = Vec::from_iter(table.locks.iter().map(|lock| short_cell(lock, family, &indexes)));
-            (family != FaultFamily::None || cells.iter().any(|it| it.tone != Tone::Good))
-                .then_some((family, cells))
+            Some((family, cells))
         };
-        ShortGrid {
-            locks: &table.locks,
-            columns: FaultFamily::ALL.iter().filter_map(|(it, ..)| column(*it)).collect(),
-        }
+        let mut columns = Vec::from_iter(FaultFamily::ALL.iter().filter_map(|(it, ..)| column(*it)));
+        columns.retain(|(family, cells)| {
+            *family != FaultFamily::None || cells.iter().any(|it| it.tone != Tone::Good)
+        });
+        ShortGrid { locks: &table.locks, columns }
     }
 
     /// Says what sets the margins of each column, and what widens them. Locks are named if their causes differ.
@@ -98,7 +134,7 @@ impl<'a> ShortGrid<'a> {
                 .locks
                 .iter()
                 .zip(cells)
-                .filter_map(|(lock, it)| Some((&*lock.name, cause(*family, it.worst?)?)));
+                .filter_map(|(lock, it)| Some((&*lock.name, cause(*family, it)?)));
             let all = Vec::from_iter(all);
             let causes = distinct(all.iter().map(|(_, cause)| cause));
             for cause in &causes {
@@ -113,41 +149,49 @@ impl<'a> ShortGrid<'a> {
 }
 
 /// `None` if the cell has no margin, or breaks without its fault too.
-fn cause(family: FaultFamily, cell: &Cell) -> Option<String> {
-    let (margin, _) =
-        cell.margin.as_ref().filter(|(it, _)| it.fault.is_some() || family == FaultFamily::None)?;
-    Some(margin_cause(margin, cell.job?))
+fn cause(family: FaultFamily, cell: &ShortCell<'_>) -> Option<String> {
+    let (margin, _) = cell.margin.filter(|(it, _)| it.fault.is_some() || family == FaultFamily::None)?;
+    Some(margin_cause(margin, cell.worst?.job?))
+}
+
+/// Of the cells in which this harm was done, the one whose margin protects least. An unknown margin comes first.
+fn weakest<'a>(cells: &[&'a Cell], harm: Harm) -> Option<&'a Cell> {
+    let harmed = cells.iter().copied().filter(|cell| cell.failure(harm).is_some());
+    harmed.min_by_key(|cell| cell.margin_of(harm).map(|(margin, _)| margin.rank()))
 }
 
 fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) -> ShortCell<'a> {
     let slots = || columns.iter().map(|index| lock.cells[*index].as_ref());
-    let is_harmed = |cell: &&Cell| unsafe_harms(lock).iter().any(|harm| cell.failure(*harm).is_some());
-    let doubts = slots().filter(|slot| !slot.as_ref().is_some_and(is_harmed));
-    let doubts = doubts.map(|slot| slot.map_or(Some(&Doubt::NotRun), |cell| cell.doubt.as_ref()));
-    let doubt = doubts.flatten().find(|doubt| **doubt != Doubt::NoTarget);
-    if let Some(worst) = slots().flatten().filter(is_harmed).min_by_key(|cell| margin::rank(cell)) {
+    let cells = Vec::from_iter(slots().flatten());
+    let undamaged = slots().filter(|slot| slot.is_none_or(|cell| cell.failure(Harm::Data).is_none()));
+    let doubts = undamaged.filter_map(|slot| slot.map_or(Some(&Doubt::NotRun), |cell| cell.doubt.as_ref()));
+    let doubt = doubts.into_iter().find(|doubt| **doubt != Doubt::NoTarget);
+    let other = |harm: Harm| {
+        let is_stall = cells.iter().filter_map(|cell| cell.failure(harm)).any(is_stall);
+        Some(OtherHarm { harm, margin: weakest(&cells, harm)?.margin_of(harm), is_stall })
+    };
+    let others = Vec::from_iter(Harm::all().filter(|harm| *harm != Harm::Data).filter_map(other));
+    if let Some(worst) = weakest(&cells, Harm::Data) {
+        let margin = worst.margin_of(Harm::Data).filter(|(it, _)| doubt.is_none() || it.safe.is_none());
         // Among several kinds of faults, the size of one would read as if it did the harm alone.
-        let text = if family == FaultFamily::Other {
-            "unsafe".to_owned()
-        } else {
-            margin::plain(worst, doubt.is_none())
-        };
-        return ShortCell { text, tone: Tone::Bad, worst: Some(worst) };
+        let text = margin.filter(|_| family != FaultFamily::Other).and_then(|(it, _)| margin::plain(it));
+        let text = text.unwrap_or_else(|| "unsafe".to_owned());
+        return ShortCell { text, tone: Tone::Bad, damage: Damage::Done, worst: Some(worst), margin, others };
     }
+    let [_, risk] = unsafe_harms(lock);
     let (text, tone) = match doubt {
         Some(Doubt::NotRun) => (CellVerdict::NotRun.word(), Tone::Neutral),
         Some(Doubt::NotSearched) => (CellVerdict::NoneFound.word(), Tone::Neutral),
         Some(_) => (CellVerdict::Unclear.word(), Tone::Neutral),
-        None if slots().flatten().all(|cell| cell.doubt.is_some()) => {
+        None if cells.iter().all(|cell| cell.doubt.is_some()) => {
             (CellVerdict::NoTarget.word(), Tone::Neutral)
         }
-        None if !slots().flatten().any(|cell| cell.rules_out(unsafe_harms(lock)[1])) => {
-            ("not judged", Tone::Neutral)
-        }
-        None if slots().flatten().any(|cell| cell.failures.iter().any(is_stall)) => {
-            ("safe, may stall", Tone::Warning)
-        }
+        // Nothing stands between this harm and the data, so the cell must not read as safe.
+        None if others.iter().any(|other| other.harm == risk) => (AT_RISK, Tone::Warning),
+        None if !cells.iter().any(|cell| cell.rules_out(risk)) => ("not judged", Tone::Neutral),
+        None if others.iter().any(|other| other.is_stall) => ("safe, may stall", Tone::Warning),
         None => ("safe", Tone::Good),
     };
-    ShortCell { text: text.to_owned(), tone, worst: None }
+    let damage = if tone == Tone::Neutral { Damage::Unknown } else { Damage::RuledOut };
+    ShortCell { text: text.to_owned(), tone, damage, worst: None, margin: None, others }
 }

@@ -155,8 +155,10 @@ fn column(table: &GridTable, index: usize, is_narrow: bool) -> Vec<Lines> {
             words.retain(|(_, tone)| *tone != Tone::Warning);
         }
         let margin = cell.and_then(margin::short).into_iter().chain(cell.and_then(margin::times));
-        let words = words.into_iter().map(|(word, tone)| (word, style(tone)));
-        column.push(words.chain(margin.map(|text| (text, Style::new()))).collect());
+        let mut lines = Lines::from_iter(words.into_iter().map(|(word, tone)| (word, style(tone))));
+        // The margin is that of the worst harm, so it stands below that.
+        lines.splice(1..1, margin.map(|text| (text, Style::new())));
+        column.push(lines);
         let outage = cell.and_then(margin::outage).filter(|_| shows_outages(table, row));
         column.push(Lines::from_iter(outage.map(|text| (text, MUTED))));
     }

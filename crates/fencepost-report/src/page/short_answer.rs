@@ -3,11 +3,11 @@
 use super::format::either;
 use super::recommendation::Requirement;
 use super::{DataSheets, LoadedRun, ReportContext};
-use crate::grid::short::{QUESTION, ShortGrid};
+use crate::grid::other_harms::{OTHER_HARMS, other_harms};
+use crate::grid::short::{AT_RISK, FaultFamily, QUESTION, ShortGrid};
 use crate::grid::{settings, short_terminal, words};
 use crate::paint::{HEAD, next_commands, paint};
 use crate::width::{TEXT, two_columns, wrapped};
-use fencepost_explore::grid::GridTable;
 use fencepost_model::Gate;
 use fencepost_model::compat::LOCKS;
 use fencepost_scenario::FENCED;
@@ -23,8 +23,10 @@ pub fn short_answer(loaded: &LoadedRun, sheets: &DataSheets, width: usize) -> St
     let (grid, line) = (ShortGrid::of(table), |text: &str| wrapped("", "  ", text, TEXT));
     let mut text = settings::lines(table);
     text += &format!("\n{}{}", paint(HEAD, QUESTION), short_terminal(&grid, width));
-    text.extend(key(table).into_iter().map(str::to_owned).chain(words::notes(&[table])).map(|it| line(&it)));
-    for (heading, rows) in [(CHOICE, choices(&report)), (CAUSES, grid.causes())] {
+    text.extend(keys(&grid).into_iter().map(str::to_owned).chain(words::notes(&[table])).map(|it| line(&it)));
+    for (heading, rows) in
+        [(CHOICE, choices(&report)), (OTHER_HARMS, other_harms(&grid)), (CAUSES, grid.causes())]
+    {
         text.extend(
             (!rows.is_empty()).then(|| format!("\n{}\n{}", paint(HEAD, heading), two_columns("", &rows))),
         );
@@ -38,13 +40,28 @@ pub fn story_command(loaded: &LoadedRun) -> String {
     next_commands(5, failure.map(|(.., it)| format!("fencepost replay {}", quoted(&it.case))).into_iter())
 }
 
-/// The one word of the short grid that needs a key; `None` if no lock is fenced.
-pub(super) fn key(table: &GridTable) -> Option<&'static str> {
-    let is_fenced = table.locks.iter().any(|lock| Gate::of(&lock.head.gate).is_some_and(Gate::needs_tokens));
-    is_fenced.then_some(
-        "Fenced: two can still hold the lock, but the database refuses the older token. \
-         Reads have to store the token too, or updates are still lost.",
-    )
+/// The words of the short grid that need a key.
+pub(super) fn keys(grid: &ShortGrid<'_>) -> Vec<&'static str> {
+    let is_fenced = grid.locks.iter().any(|lock| Gate::of(&lock.head.gate).is_some_and(Gate::needs_tokens));
+    let has_late_writes = grid.columns.iter().any(|(family, _)| *family == FaultFamily::LateWrite);
+    let mut cells = grid.columns.iter().flat_map(|(_, cells)| cells);
+    let keys = [
+        (
+            has_late_writes,
+            "In a partition, the holder still reaches the data. With a late write it is cut off from the data too, \
+             and TCP delivers the write afterwards.",
+        ),
+        (
+            is_fenced,
+            "Fenced: two can still hold the lock, but the database refuses the older token. \
+             Reads have to store the token too, or updates are still lost.",
+        ),
+        (
+            cells.any(|cell| cell.text == AT_RISK),
+            "At risk: no run damaged the data, but the lock failed in a way that nothing guards against.",
+        ),
+    ];
+    keys.into_iter().filter_map(|(is_needed, key)| is_needed.then_some(key)).collect()
 }
 
 /// The lock to use and its products, each after its purpose. Empty unless several locks are compared.

@@ -151,6 +151,9 @@ pub struct StoredJob {
     pub latency: Span,
     /// The longest time for which a fault lasts, or by which it moves a clock. Zero if there is none.
     pub largest_fault: Span,
+    /// The time after which a holder gives up a write; `None` unless a fault cuts it off from the data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub write_timeout: Option<Span>,
 }
 
 /// The scenario's expectations for one variant.

@@ -4,7 +4,7 @@ use super::files::{Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, Stor
 use crate::results::event::planted_defects;
 use crate::{Catalogue, Partition, Seeds, SelectedScenario, Selection};
 use fencepost_model::property_name::{NO_LOST_UPDATE, PROPERTIES};
-use fencepost_model::{FaultParameter, Span, UseCase};
+use fencepost_model::{Fault, FaultParameter, Plan, Span, Split, Target, UseCase};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use std::collections::BTreeMap;
@@ -101,6 +101,7 @@ fn row_of(
 fn job_of(scenario: &Scenario, variant: &Variant) -> StoredJob {
     let plan = scenario.plan(&variant.name, 0);
     let [_, mut faults] = scenario.plans(&variant.name).extreme_faults(0);
+    let cuts_off_data = faults.iter().any(|fault| cuts_off_data(&fault.what, &plan));
     let sizes =
         faults.iter_mut().flat_map(|fault| fault.what.parameters_mut()).filter_map(|(_, it)| match it {
             FaultParameter::Time(time) | FaultParameter::OptionalTime(Some(time)) => Some(*time),
@@ -117,6 +118,23 @@ fn job_of(scenario: &Scenario, variant: &Variant) -> StoredJob {
         latency: plan.network.latency.max(),
         // A drawn size stays just below the end of its range.
         largest_fault: Span::from_micros(sizes.max().unwrap_or_default().0.div_ceil(1_000)),
+        write_timeout: cuts_off_data.then_some(plan.workload.resource_timeout),
+    }
+}
+
+/// Whether the fault can part a client from the resource.
+fn cuts_off_data(fault: &Fault, plan: &Plan) -> bool {
+    let Fault::Partition { who, split, .. } = fault else { return false };
+    let has_role = |target: &Target, role: &str| {
+        target.members().iter().any(|member| match member {
+            Target::Named(name) => plan.machines.iter().any(|it| it.name == *name && it.role == role),
+            other => role == "client" && matches!(other, Target::Holder | Target::Clients),
+        })
+    };
+    match split {
+        Split::Isolate => has_role(who, "client") || has_role(who, "resource"),
+        Split::Between(peer) => has_role(who, "resource") || has_role(peer, "resource"),
+        Split::Shaped(_) => false,
     }
 }
 

@@ -4,8 +4,8 @@
 use super::files::{STORE_FORMAT, StoredViolation};
 use super::read::{StoredSweep, versioned};
 use super::write::{Store, json, write_atomically};
-use crate::Refused;
 use crate::refused::cannot_read;
+use crate::{Harm, Refused};
 use fencepost_model::{Assumption, Roster, Violation};
 use serde::{Deserialize, Serialize};
 use std::io::ErrorKind;
@@ -26,9 +26,12 @@ pub struct StoredSearch {
     pub found: Vec<StoredViolation>,
     /// The reason why the search does not rule out other violations; `None` if it does.
     pub unclear: Option<String>,
-    /// `None` if nothing broke, or the margin is not known.
+    /// The smallest of `margins`. `None` if nothing broke, or a margin is not known.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub margin: Option<StoredMargin>,
+    /// The margin of each harm that was done, the worst first. Empty up to format 5.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub margins: Vec<StoredMargin>,
 }
 
 /// The size of a fault from which a scenario variant breaks. Sizes are nanoseconds, or parts per million for a drift.
@@ -42,7 +45,8 @@ pub struct StoredMargin {
     pub safe: Option<u64>,
     /// The size in the failing run; `None` if the fault has no size.
     pub breaks: Option<u64>,
-    /// The number of faults of this kind and size that the failing run needs.
+    /// The fewest faults of this kind that do the harm. The sizes hold for that many. Jumps of one clock count as one,
+    /// with their sum as its size.
     pub times: u64,
     /// The worst property that the failing run breaks.
     pub property: String,
@@ -54,6 +58,23 @@ pub struct StoredMargin {
     pub widened_by: Vec<String>,
     /// The number of runs that the halving took.
     pub runs: u64,
+}
+
+impl StoredMargin {
+    pub fn harm(&self) -> Harm {
+        Harm::of_property(&self.property)
+    }
+
+    /// A key that puts the margin first that protects least.
+    #[doc(hidden)]
+    pub fn rank(&self) -> (u64, u8, u64) {
+        let faults = if self.fault.is_some() { self.times.max(1) } else { 0 };
+        match self.safe {
+            None => (faults, 0, 0),
+            Some(safe) if Some(safe) > self.breaks => (faults, 1, u64::MAX - safe),
+            Some(safe) => (faults, 2, safe),
+        }
+    }
 }
 
 #[derive(Serialize, Deserialize)]

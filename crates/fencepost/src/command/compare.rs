@@ -2,7 +2,7 @@
 
 use super::run::args::{RunArgs, RunFormat};
 use super::run::{JobSuite, run_job};
-use super::shared_args::{ExecutionArgs, JobArgs, runtime};
+use super::shared_args::{ExecutionArgs, JobArgs, runtime, time_of_job};
 use super::{Outcome, index};
 use crate::output::print;
 use crate::progress::Progress;
@@ -10,6 +10,7 @@ use crate::supervisor::Supervision;
 use clap::Args;
 use fencepost_explore::ComparedLocks;
 use fencepost_explore::job::Job;
+use fencepost_model::Span;
 use fencepost_report::job_remarks::job_remarks;
 use fencepost_report::lock_comparison;
 use fencepost_sweep::{Catalogue, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
@@ -32,6 +33,9 @@ pub(crate) struct CompareArgs {
     pub lock: Vec<String>,
     #[command(flatten)]
     pub job: JobArgs,
+    /// Time after which a holder gives up a write to the data [default: 1s]
+    #[arg(long, value_name = "TIME", value_parser = time_of_job)]
+    pub write_timeout: Option<Span>,
     /// Show only where your own lock is worse than this shipped one
     #[arg(long = "with", value_name = "LOCK")]
     pub reference: Option<String>,
@@ -61,7 +65,8 @@ impl CompareArgs {
 }
 
 pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Outcome {
-    let (names, own, job) = (args.names(), Vec::from_iter(catalogue.external_locks()), args.job.job());
+    let (names, own) = (args.names(), Vec::from_iter(catalogue.external_locks()));
+    let job = Job { write_timeout: args.write_timeout, ..args.job.job() };
     let wants_page = args.format.is_some() || args.html.is_some() || args.out.is_some();
     let is_for_job = names.len() > 1 || job != Job::default() || wants_page;
     if args.reference.is_some() && is_for_job {

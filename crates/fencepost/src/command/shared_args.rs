@@ -32,12 +32,12 @@ pub(crate) struct JobArgs {
 impl JobArgs {
     pub fn job(self) -> Job {
         let JobArgs { lease, work, renew, servers, latency } = self;
-        Job { lease, work, renew, servers: servers.map(NonZero::get), latency }
+        Job { lease, work, renew, servers: servers.map(NonZero::get), latency, write_timeout: None }
     }
 }
 
-fn time_of_job(text: &str) -> Result<Span, String> {
-    const LIMITS: RangeInclusive<Span> = Span::from_micros(10)..=Span::from_secs(3_600);
+pub(crate) fn time_of_job(text: &str) -> Result<Span, String> {
+    const LIMITS: RangeInclusive<Span> = Span::from_micros(10)..=Span::from_secs(24 * 3_600);
     let help = || format!("write a time from {} to {}, such as `30s`", LIMITS.start(), LIMITS.end());
     Some(text.parse()?).filter(|time| LIMITS.contains(time)).ok_or_else(help)
 }

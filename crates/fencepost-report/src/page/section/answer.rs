@@ -3,11 +3,12 @@
 use super::grid::class;
 use super::stories::anchor;
 use crate::formatting::with_units_joined;
+use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings;
 use crate::grid::short::{QUESTION, ShortGrid};
 use crate::page::ReportContext;
 use crate::page::format::sentence;
-use crate::page::short_answer::{CAUSES, CHOICE, choices, key};
+use crate::page::short_answer::{CAUSES, CHOICE, choices, keys};
 use maud::{Markup, html};
 
 /// `None` unless the run has one table, a fault, and a search.
@@ -31,9 +32,9 @@ pub fn answer(report: &ReportContext<'_>) -> Option<Markup> {
                     }
                 } } }
             }
-            @if let Some(key) = key(table) { p.note { (key) } }
+            @for key in keys(&grid) { p.note { (key) } }
             div.beside {
-                @for (heading, rows) in [(CHOICE, choices(report)), (CAUSES, grid.causes())] {
+                @for (heading, rows) in [(CHOICE, choices(report)), (OTHER_HARMS, other_harms(&grid)), (CAUSES, grid.causes())] {
                     @if !rows.is_empty() { div {
                         h3 { (heading) }
                         dl.words { @for (label, text) in rows { dt { (label) } dd { (sentence(&text)) "." } } }

@@ -25,7 +25,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 fn row(lock: &GridLock, cell: &Cell) -> Option<Markup> {
-    let (found, case) = cell.margin.as_ref()?;
+    let (found, case) = cell.worst_margin()?;
     Some(html! {
         dt { (lock.name) }
         dd {

@@ -1,14 +1,40 @@
 //! Chooses the clients and the length of a short run. Every time comes from the lock, the work and the faults.
 
-use super::attempt::Speed;
-use super::faults::duration;
-use super::moments::exchange;
+use super::faults::{duration, is_crash};
 use crate::search::{SearchTarget, names_any_client};
-use fencepost_model::{Distribution, Placement, Plan, Span, UseCase};
+use fencepost_model::{Distribution, Fault, Placement, Plan, PlannedFault, Span, UseCase};
 use std::collections::BTreeSet;
 
 /// The number of owners in a crowd, beside those that a fault names or the lock admits at once.
 const CROWD: usize = 10;
+/// The number of messages in the longest exchange between a client and the servers.
+const MESSAGES: u64 = 12;
+/// The number of tenures for which a duel waits until a fault's event comes.
+const AWAITED_TENURES: u32 = 4;
+
+/// The least time for a message or a sync. No fault could begin between two steps of one instant.
+const SHORTEST_STEP: Span = Span::from_micros(50);
+
+/// The clients of a run.
+#[derive(Clone, Copy)]
+pub(super) enum Cast {
+    /// The fewest clients for this many tenures and one rival. Each waits until it gets the lock, and then leaves.
+    Duel { tenures: u32, least_length: Span },
+    /// The scenario's clients keep their patience, and ask until one lease after the faults.
+    Crowd { tenures: u32, least_length: Span },
+    /// The scenario's clients run for its whole length.
+    AsWritten,
+}
+
+/// The times of messages and syncs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Speed {
+    Fastest,
+    Slowest,
+    /// Slow ones are as frequent as fast ones.
+    Uneven,
+    Drawn,
+}
 
 pub(super) struct Stage {
     /// A run of the scenario as it is, without its faults.
@@ -17,6 +43,8 @@ pub(super) struct Stage {
     pub start: Span,
     /// The time until a silent holder has lost the lock.
     pub takeover: Span,
+    /// The part of it for which a run goes on if its clients never leave. TCP can take hours to notice a dead peer.
+    pub busy_takeover: Span,
     /// The time beyond which faults are cut short.
     pub horizon: Span,
     /// The number of owners that the lock admits at once.
@@ -27,10 +55,12 @@ impl Stage {
     pub fn of(target: &SearchTarget<'_>) -> Stage {
         let (written, variant) = (target.fault_free_plan(0), &target.variant);
         let stated = (variant.descriptor.bounds)(&variant.settings).map(|bounds| bounds.dead_holder);
-        let takeover = stated.unwrap_or_default().max(target.lease() + Span(target.lease().0 / 4));
+        let expiry = target.lease() + Span(target.lease().0 / 4);
+        let takeover = stated.unwrap_or_default().max(expiry);
         Stage {
             start: written.length,
             takeover,
+            busy_takeover: takeover.min(expiry.max(written.length)),
             horizon: written.length.max((takeover + written.workload.hold.max()).saturating_mul(4)),
             permits: variant.features().permits.unwrap_or(1),
             written,
@@ -39,25 +69,38 @@ impl Stage {
 
     /// Leaves the holders of this many tenures and one rival, who all wait until they get the lock. In production a new
     /// client may ask at any moment, so no result may rest on a rival that has given up.
-    pub fn duel(&self, plan: &mut Plan, tenures: u32) {
+    pub fn cast_duel(&self, plan: &mut Plan, tenures: u32) -> Cast {
+        let awaited = plan.faults.iter().filter_map(awaited_number).max();
+        let tenures = tenures.max(awaited.unwrap_or(0).min(AWAITED_TENURES));
+        // A fault that waits for the 20th grant needs the whole run.
+        let least_length = awaited.map_or(Span::ZERO, |_| self.written.length);
         // When a scheduler asks, and how long, is what is being tested.
         if plan.workload.use_case() == Some(UseCase::Scheduler) {
-            return self.crowd(plan, tenures);
+            self.thin_out(plan);
+            return Cast::Crowd { tenures, least_length };
         }
         let turns = self.permits + tenures as usize;
         let owners = keep_owners(plan, turns, 1);
-        // A stream retransmits at doubling intervals, so a fault can hold up a message for twice its length.
-        plan.length = self.length(plan, tenures + 1) + self.faults_last(plan);
         let work = &mut plan.workload;
         work.per_owner = Some((turns.div_ceil(owners) as u32).min(work.per_owner.unwrap_or(u32::MAX)));
-        work.patience = work.patience.max(plan.length);
         work.locks.truncate(work.takes);
+        Cast::Duel { tenures, least_length }
     }
 
-    /// Keeps the scenario's clients, who ask as it says until a silent holder has lost the lock.
-    pub fn crowd(&self, plan: &mut Plan, tenures: u32) {
-        self.thin_out(plan);
-        plan.length = self.length(plan, tenures);
+    /// Makes a run long enough for its tenures and its faults.
+    pub fn set_length(&self, plan: &mut Plan, cast: Cast) {
+        match cast {
+            Cast::Duel { tenures, least_length } => {
+                // A stream retransmits at doubling intervals, so a fault can hold up a message for twice its length.
+                plan.length =
+                    least_length.max(self.length(plan, tenures + 1) + self.faults_last(plan) + self.takeover);
+                plan.workload.patience = plan.workload.patience.max(plan.length);
+            }
+            Cast::Crowd { tenures, least_length } => {
+                plan.length = least_length.max(self.length(plan, tenures) + self.busy_takeover)
+            }
+            Cast::AsWritten => {}
+        }
     }
 
     pub fn thin_out(&self, plan: &mut Plan) {
@@ -69,6 +112,11 @@ impl Stage {
         let mut plan = duel.clone();
         let (work, written) = (&mut plan.workload, &self.written.workload);
         (work.per_owner, work.patience) = (written.per_owner, written.patience);
+        plan.length = plan.length.saturating_sub(self.takeover) + self.busy_takeover;
+        if plan.faults.iter().all(|fault| is_crash(fault.what.kind())) {
+            // A crash holds up no write.
+            plan.length = plan.length.saturating_sub(self.faults_last(duel)).max(self.written.length);
+        }
         plan
     }
 
@@ -83,16 +131,14 @@ impl Stage {
         self.written.clients.iter().map(|client| client.owners.len()).sum::<usize>().min(CROWD) as u64
     }
 
-    /// Whether the scenario's patience can end while all others take their turns of this length.
-    pub fn may_give_up(&self, turn: Span) -> bool {
-        turn.saturating_mul(self.owners() - 1) > self.written.workload.patience
-    }
-
+    /// The time for the tenures and the faults of a run.
     fn length(&self, plan: &Plan, tenures: u32) -> Span {
         let work = &plan.workload;
-        let tenure = (work.hold.max() + exchange(plan)).saturating_mul(work.takes as u64) + work.think.max();
-        let length =
-            self.start + tenure.saturating_mul(tenures.into()) + self.faults_last(plan) + self.takeover;
+        let exchange = plan.network.latency.max().saturating_mul(MESSAGES);
+        let tenure = (work.hold.max() + exchange).saturating_mul(work.takes as u64) + work.think.max();
+        let length = self.start.max(work.last_arrives.unwrap_or_default())
+            + tenure.saturating_mul(tenures.into())
+            + self.faults_last(plan);
         Span::from_millis(length.min(Span::LONGEST).as_millis())
     }
 
@@ -106,19 +152,34 @@ impl Stage {
 }
 
 impl Speed {
-    pub(super) fn of(self, times: &Distribution) -> Distribution {
+    pub fn apply_to(self, plan: &mut Plan) {
+        plan.network.latency = self.of(&plan.network.latency);
+        plan.disk.sync = self.of(&plan.disk.sync);
+    }
+
+    fn of(self, times: &Distribution) -> Distribution {
         match self {
             Speed::Uneven if times.min() < times.max() => Distribution::uniform(times.min(), times.max()),
             Speed::Drawn | Speed::Uneven => times.clone(),
             Speed::Slowest => Distribution::constant(times.max()),
-            Speed::Fastest => Distribution::constant(times.min()),
+            Speed::Fastest => Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max())),
         }
+    }
+}
+
+/// The number of the event or message that a fault waits for; `None` if it has a time.
+fn awaited_number(fault: &PlannedFault) -> Option<u32> {
+    match (&fault.place, &fault.what) {
+        (Placement::WithMessage, Fault::Message { nth, .. }) => Some(*nth),
+        (Placement::On(trigger), _) => Some(trigger.nth),
+        (Placement::AtPoint(point), _) => Some(point.nth),
+        _ => None,
     }
 }
 
 /// Keeps about `wanted` owners, if possible `per_client` in each client, and returns their number. Those that a fault
 /// names stay, and so does one client that none names.
-pub(super) fn keep_owners(plan: &mut Plan, wanted: usize, per_client: usize) -> usize {
+fn keep_owners(plan: &mut Plan, wanted: usize, per_client: usize) -> usize {
     let named: BTreeSet<String> =
         plan.faults.iter_mut().flat_map(|it| it.names_mut()).map(|it| it.clone()).collect();
     let last_named =

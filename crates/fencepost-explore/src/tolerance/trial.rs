@@ -1,9 +1,9 @@
-//! Runs the plan of one attempt, and reads off its events whether it reached what matters.
+//! Runs the plan of one candidate, and reads off its events whether it reached what matters.
 
 use super::faults::{duration, origin};
 use super::stage::Stage;
-use crate::search::SearchTarget;
-use fencepost_model::{FaultImpact, Instant, Plan, Roster, Span, Violation};
+use crate::search::{SearchRun, SearchTarget};
+use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, Roster, Span, Violation, property_name};
 use fencepost_sim::{FaultOutcome, RunResult};
 use fencepost_sweep::store::is_safety;
 use std::collections::BTreeMap;
@@ -30,18 +30,32 @@ pub fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -
     violated.filter(|(property, _)| target.variant.offers(property)).collect()
 }
 
-/// The runs of one attempt. Each has only the verdicts that count.
+/// The runs of one candidate. Each has only the verdicts that count.
 pub(super) type Trial = Vec<(Arc<Plan>, RunResult)>;
 
+/// The search has made the run as long as it is, so the lock is not to blame if the budget runs out.
+fn run_once(target: &SearchTarget<'_>, plan: &Arc<Plan>, how: SearchRun) -> Result<RunResult, String> {
+    let mut run = target.for_search(plan, how)?;
+    if run.end == EndOfRun::OutOfBudget {
+        run.judgement.properties.retain(|report| report.property != property_name::WELL_BEHAVED);
+    }
+    Ok(run)
+}
+
 /// Runs a plan to its end.
-pub(super) fn whole(target: &SearchTarget<'_>, stage: &Stage, plan: Plan) -> Result<Trial, String> {
-    let mut plan = Arc::new(plan);
-    let mut run = target.measured(&plan, false)?;
+pub(super) fn whole(
+    target: &SearchTarget<'_>,
+    stage: &Stage,
+    plan: Plan,
+    is_outlined: bool,
+) -> Result<Trial, String> {
+    let (mut plan, how) = (Arc::new(plan), SearchRun { early_tail: false, is_outlined });
+    let mut run = run_once(target, &plan, how)?;
     // The end of a run restarts every server. A crash that it cuts short would be harsher than its size.
     let back = faults_end(&plan, &run, |impact| impact == FaultImpact::Crash);
     if back > plan.length && violations(&run).next().is_some() {
         Arc::make_mut(&mut plan).length = back.min(plan.length + stage.horizon);
-        run = target.measured(&plan, false)?;
+        run = run_once(target, &plan, how)?;
     }
     if stage.is_at_tail(&plan) {
         run.judgement.properties.retain(|report| is_safety(report.property));
@@ -56,13 +70,14 @@ pub(super) fn duel(
     target: &SearchTarget<'_>,
     stage: &Stage,
     plan: Plan,
+    is_outlined: bool,
     can_move: impl Fn(&str) -> bool,
 ) -> Result<Trial, String> {
     // The scenario's shorter patience may be what ends a deadlock.
     let can_deadlock = plan.workload.takes > 1 || plan.workload.use_case().is_some();
     let judges_waits = !can_deadlock && !stage.is_at_tail(&plan);
     let judged = |plan: &Arc<Plan>, early_tail| -> Result<RunResult, String> {
-        let mut run = target.measured(plan, early_tail)?;
+        let mut run = run_once(target, plan, SearchRun { early_tail, is_outlined })?;
         run.judgement
             .properties
             .retain(|it| is_safety(it.property) || judges_waits && it.verdict.is_violated());
@@ -86,28 +101,8 @@ pub(super) fn duel(
             run = judged(&plan, false)?;
         }
     }
-    let again = again.map(|plan| whole(target, stage, plan)).transpose()?;
+    let again = again.map(|plan| whole(target, stage, plan, false)).transpose()?;
     Ok([(plan, run)].into_iter().chain(again.into_iter().flatten()).collect())
-}
-
-/// Runs a duel with a patience that ends this many messages before the rival would get the lock. It makes no run if the
-/// scenario's clients never give up.
-pub(super) fn giving_up(
-    target: &SearchTarget<'_>,
-    stage: &Stage,
-    duel: Plan,
-    messages: u64,
-) -> Result<Trial, String> {
-    let mut plan = stage.as_written(&duel);
-    let waited =
-        target.measured(&Arc::new(duel), true)?.measures.and_then(|it| Some(it.grants.get(1)?.took_us));
-    let early = plan.network.latency.min().saturating_mul(messages);
-    let patience = Span::from_micros(waited.unwrap_or(0)).saturating_sub(early);
-    if !stage.may_give_up(patience) {
-        return Ok(Trial::new());
-    }
-    plan.workload.patience = patience;
-    whole(target, stage, plan)
 }
 
 /// Whether a rival was there after this instant: it got the lock, or it went on asking until a silent holder would have
@@ -127,9 +122,10 @@ pub(super) fn has_rival(
         measures.grants.iter().any(|grant| grant.at_us >= holder.at_us && grant.owner != holder.owner);
     let waits =
         |turns: u32| !rival_left(run) && measures.grants.len() < turns as usize * measures.owners as usize;
+    let takeover = if plan.workload.per_owner.is_some() { stage.takeover } else { stage.busy_takeover };
     let stayed = measures.owners > 1
         && plan.workload.per_owner.is_none_or(waits)
-        && Span::from_micros(measures.until_us) >= at + stage.takeover;
+        && Span::from_micros(measures.until_us) >= at + takeover;
     (took_over || stayed) && run.judgement.seen.iter().any(|event| event == "contention")
 }
 
@@ -139,13 +135,6 @@ pub(super) fn is_disturbed(run: &RunResult) -> bool {
         ["contention", "hand-over", "extension"].contains(&event) || event.starts_with("fired:")
     };
     !run.judgement.seen.iter().all(|event| is_usual(event))
-}
-
-/// Whether the outage of a run is near a violation: it is long, or it ended with the promotion of a replica, which can fail.
-pub(super) fn may_last_longer(target: &SearchTarget<'_>, run: &RunResult) -> bool {
-    const LONG: Span = Span::from_secs(4);
-    run.judgement.longest_outage > target.lease() + LONG
-        || target.has_replicas() && run.judgement.seen.iter().any(|it| it == "failover")
 }
 
 fn rival_left(run: &RunResult) -> bool {
@@ -163,6 +152,6 @@ fn faults_end(plan: &Plan, run: &RunResult, counts: fn(FaultImpact) -> bool) -> 
     ends.max().unwrap_or_default()
 }
 
-fn violations(run: &RunResult) -> impl Iterator<Item = &Violation> {
+pub(super) fn violations(run: &RunResult) -> impl Iterator<Item = &Violation> {
     run.judgement.properties.iter().flat_map(|report| report.verdict.violations())
 }

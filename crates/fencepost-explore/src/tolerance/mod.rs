@@ -1,0 +1,242 @@
+//! The one search behind `compare`, the grid, `margin` and `advise`: how many faults, and how large, do a harm?
+//!
+//! A verdict changes only when two events change their order. So every time comes from a recorded run, and none from
+//! a formula.
+//!
+//! | file | contents |
+//! | --- | --- |
+//! | `faults.rs` | the faults that the search may use, and their ranges |
+//! | `stage.rs` | the clients and the length of a run |
+//! | `tenures.rs` | the runs without these faults, and the tenures in them that are struck |
+//! | `latecomer.rs` | a rival that first asks at the worst moment |
+//! | `starts.rs` | the moments at which a fault begins |
+//! | `ends.rs` | the moments at which it ends |
+//! | `candidate.rs`, `trial.rs` | one run with faults, and what it shows |
+//! | `survey.rs` | the list of candidates |
+//! | `narrow.rs` | the fewest faults, and the size from which they do harm |
+
+mod candidate;
+mod ends;
+mod faults;
+mod latecomer;
+mod narrow;
+mod stage;
+mod starts;
+mod survey;
+mod tenures;
+mod trial;
+
+pub use narrow::{Precision, amount};
+pub(crate) use stage::remove_clients;
+pub use starts::{PlaceSample, first_holder, placements};
+pub use trial::{Broken, FailingRun, broken_in};
+
+use crate::axis::Axis;
+use crate::search::{SearchFindings, SearchTarget};
+use candidate::{Candidate, Runner};
+use faults::Faults;
+use fencepost_model::FaultKind;
+use fencepost_sweep::StopFlag;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use survey::Survey;
+use tenures::Tenures;
+
+/// The name from which a search draws its random values, in place of the scenario's.
+pub(crate) const DRAWN_AS: &str = "search";
+/// The number of the scenario's own runs against which an answer is checked.
+pub(crate) const SEEDS: u64 = 200;
+
+/// Says whether a violation of this property is the harm that is asked about.
+pub type Wanted<'a> = &'a (dyn Fn(&str) -> bool + Sync);
+
+/// The sizes that the faults may have.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Sizes {
+    /// Each fault has the range that the scenario gives it. A margin may lie outside that range.
+    Written,
+    Between {
+        least: u64,
+        most: u64,
+    },
+}
+
+impl Sizes {
+    pub const fn exactly(size: u64) -> Sizes {
+        Sizes::Between { least: size, most: size }
+    }
+
+    pub const fn up_to(most: u64) -> Sizes {
+        Sizes::Between { least: 0, most }
+    }
+
+    fn includes(self, other: Sizes) -> bool {
+        match (self, other) {
+            (Sizes::Between { least, most }, Sizes::Between { least: from, most: to }) => {
+                least <= from && to <= most
+            }
+            _ => self == other,
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+pub struct Question<'a> {
+    pub harm: Wanted<'a>,
+    pub sizes: Sizes,
+    pub precision: Precision,
+    /// Sizes about which the caller needs an answer. None of them lies between the safe and the failing size.
+    pub marks: &'a [u64],
+    /// Whether to look for a safe size above, if even the shortest crash does the harm.
+    pub seeks_upper_limit: bool,
+}
+
+pub struct Answer {
+    /// `None` if no run did the harm.
+    pub limit: Option<Limit>,
+    /// The reason why the search cannot vouch for what it did not find; `None` if it can.
+    pub doubt: Option<String>,
+}
+
+/// The fewest faults that do a harm, and the size from which they do it.
+#[derive(Clone, Debug)]
+pub struct Limit {
+    /// The kind of fault that the sizes are about; `None` if the harm needs no fault.
+    pub kind: Option<FaultKind>,
+    /// The number of such faults in the failing run. Jumps of one clock count as one, with their sum as its size.
+    pub faults: u64,
+    /// The size next to `breaks` at which that many faults do no such harm; `None` if there is none.
+    pub safe: Option<u64>,
+    /// The size in the failing run; `None` if the fault has no size.
+    pub breaks: Option<u64>,
+    /// The worst of the wanted properties that the failing run breaks.
+    pub property: &'static str,
+    pub run: FailingRun,
+    /// Everything that these faults break.
+    pub broken: Broken,
+}
+
+impl Limit {
+    /// Whether the harm needs a fault that is short enough.
+    fn is_upper(&self) -> bool {
+        self.safe.is_some() && self.safe > self.breaks
+    }
+}
+
+/// The search of one lock, with one job and one set of faults. All its questions share their runs.
+///
+/// Every method that runs plans fails if fencepost itself panics.
+pub struct Search<'a> {
+    runner: Runner<'a>,
+    sample: PlaceSample,
+    /// `None` until the first question.
+    tenures: Option<Rc<Tenures>>,
+    surveys: BTreeMap<Sizes, Rc<Survey>>,
+    /// The scenario's own runs that may break something.
+    seeds: BTreeSet<u64>,
+}
+
+impl<'a> Search<'a> {
+    /// Searches with the faults of the target's scenario, on the caller's thread.
+    pub(crate) fn of_scenario(target: &SearchTarget<'a>, stop: &'a StopFlag) -> Self {
+        let seeds = (0..target.scenario.seeds.min(SEEDS)).collect();
+        Search { seeds, ..Search::new(Runner::new(target, Faults::of_scenario(target), 1, stop)) }
+    }
+
+    /// Searches with single faults of an axis.
+    pub fn along(target: &SearchTarget<'a>, axis: Axis, threads: usize, stop: &'a StopFlag) -> Self {
+        Search::new(Runner::new(target, Faults::of_axis(axis, target), target.threads(threads), stop))
+    }
+
+    fn new(runner: Runner<'a>) -> Self {
+        let (surveys, seeds) = Default::default();
+        Search { runner, sample: PlaceSample::All, tenures: None, surveys, seeds }
+    }
+
+    #[must_use]
+    pub fn sampling(self, sample: PlaceSample) -> Self {
+        Search { sample, ..self }
+    }
+
+    /// Leaves out those of the scenario's own runs that are known to break nothing.
+    pub(crate) fn skip_seeds(&mut self, passed: &BTreeSet<u64>) {
+        self.seeds.retain(|seed| !passed.contains(seed));
+    }
+
+    /// Takes a further one of the scenario's own runs into account.
+    pub(crate) fn add_seed(&mut self, seed: u64) {
+        self.seeds.insert(seed);
+        self.surveys.clear();
+    }
+
+    pub fn answer(&mut self, question: Question<'_>) -> Result<Answer, String> {
+        let survey = self.survey(question.sizes)?;
+        let tenures = self.tenures()?;
+        let mut limit = narrow::limit(&mut self.runner, &tenures, &survey, question)?;
+        if question.sizes == Sizes::Written && limit.as_ref().is_some_and(Limit::is_upper) {
+            // It vouches for all longer crashes, also for those that the scenario lacks.
+            let longest = 2 * self.runner.target.lease().0;
+            let findings = self.runner.findings.clone();
+            let longer = self.survey(Sizes::up_to(longest))?;
+            self.runner.findings = findings;
+            limit = narrow::limit(&mut self.runner, &tenures, &survey.with_failing_of(&longer), question)?;
+        }
+        Ok(Answer { limit, doubt: self.doubt(question.harm) })
+    }
+
+    /// Runs the candidates with these sizes, without narrowing.
+    pub(crate) fn run(&mut self, sizes: Sizes) -> Result<(), String> {
+        self.survey(sizes).map(drop)
+    }
+
+    /// The violations of each candidate with these sizes that breaks anything.
+    pub fn failures(&mut self, sizes: Sizes) -> Result<Vec<Broken>, String> {
+        let survey = self.survey(sizes)?;
+        let broken = |candidate: &Candidate| self.runner.known(candidate).map(|it| it.broken.clone());
+        Ok(survey.failing.iter().filter_map(broken).collect())
+    }
+
+    /// The reason why finding nothing does not clear the wanted properties; `None` if it does.
+    pub fn doubt(&self, harm: Wanted<'_>) -> Option<String> {
+        self.runner.doubt(harm)
+    }
+
+    pub fn runs(&self) -> u64 {
+        self.runner.runs
+    }
+
+    /// The largest number of moments at which a fault began, for one question. Zero if the lock has nothing that the
+    /// faults could hit.
+    pub fn placements(&self) -> usize {
+        self.surveys.values().map(|survey| survey.placements).max().unwrap_or(0)
+    }
+
+    /// Whether only a sample of the candidates was run.
+    pub fn is_partial(&self) -> bool {
+        self.sample != PlaceSample::All || self.runner.target.variant.kind.is_real()
+    }
+
+    /// The violations in the runs whose faults have the sizes that were asked for.
+    pub(crate) fn findings(&self) -> &SearchFindings {
+        &self.runner.findings
+    }
+
+    fn tenures(&mut self) -> Result<Rc<Tenures>, String> {
+        if self.tenures.is_none() {
+            let is_partial = self.is_partial();
+            self.tenures = Some(Rc::new(Tenures::record(&mut self.runner, is_partial)?));
+        }
+        Ok(self.tenures.clone().expect("they were just recorded"))
+    }
+
+    fn survey(&mut self, sizes: Sizes) -> Result<Rc<Survey>, String> {
+        if !self.surveys.contains_key(&sizes) {
+            let tenures = self.tenures()?;
+            let mut survey = Survey::of(&mut self.runner, &tenures, sizes, self.sample, &self.seeds)?;
+            let earlier = self.surveys.iter().filter(|(known, _)| sizes.includes(**known));
+            survey.failing.extend(earlier.flat_map(|(_, earlier)| earlier.failing.iter().cloned()));
+            self.surveys.insert(sizes, Rc::new(survey));
+        }
+        Ok(self.surveys[&sizes].clone())
+    }
+}

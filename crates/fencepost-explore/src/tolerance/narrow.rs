@@ -1,0 +1,373 @@
+//! Finds the fewest faults that do a harm, and the size from which they do it.
+//!
+//! The interval is halved with one failing candidate. Then every other candidate that may do the harm is run at the safe
+//! size. If one fails there, it takes over.
+
+use super::candidate::{BATCH, Candidate, Purpose, Runner};
+use super::faults::{is_crash, origin, size_of};
+use super::survey::{Survey, affordable, in_all_tenures};
+use super::tenures::Tenures;
+use super::trial::broken_in;
+use super::{Limit, Question, Sizes};
+use fencepost_model::{Fault, FaultKind, PlannedFault, Quantity, Span, Standing};
+use fencepost_sweep::severity;
+use std::collections::BTreeSet;
+
+/// The number of failing candidates from which faults are taken away, to find the fewest.
+const TRIMMED: usize = 4;
+/// The number of faults that are taken away one by one. Of more, halves are taken away first.
+const FEW_FAULTS: usize = 8;
+
+/// The distance between the safe and the failing size at which the halving ends.
+#[derive(Clone, Copy, Debug)]
+pub enum Precision {
+    /// They are neighbours among the sizes with two significant digits, in milliseconds or parts per million.
+    TwoDigits,
+    Within(u64),
+}
+
+/// A size at which a candidate fails, and the nearest one at which nothing is known to.
+struct Edge {
+    safe: u64,
+    breaks: u64,
+    lead: Candidate,
+}
+
+struct Narrower<'r, 'a> {
+    runner: &'r mut Runner<'a>,
+    tenures: &'r Tenures,
+    survey: &'r Survey,
+    question: Question<'r>,
+    /// The candidates of the survey that do the harm.
+    failing: Vec<Candidate>,
+}
+
+/// `None` if no candidate of the survey does the harm.
+pub(super) fn limit(
+    runner: &mut Runner<'_>,
+    tenures: &Tenures,
+    survey: &Survey,
+    question: Question<'_>,
+) -> Result<Option<Limit>, String> {
+    let does_harm = |it: &&Candidate| runner.known(it).is_some_and(|outcome| outcome.does(question.harm));
+    let failing = Vec::from_iter(survey.failing.iter().filter(does_harm).cloned());
+    if failing.is_empty() {
+        return Ok(None);
+    }
+    let mut narrower = Narrower { runner, tenures, survey, question, failing };
+    let lead = narrower.with_fewest_faults()?;
+    let Some(kind) = narrower.varied_kind(&lead) else { return narrower.limit(&lead, None, None).map(Some) };
+    let edge = narrower.edge(lead, kind)?;
+    let lead = narrower.trimmed(edge.lead)?;
+    let is_needed = narrower.runner.count(&lead, kind) > 0;
+    let safe = (edge.safe != edge.breaks && is_needed).then_some(edge.safe);
+    let kind = if is_needed { Some(kind) } else { narrower.varied_kind(&lead) };
+    narrower.limit(&lead, kind, safe).map(Some)
+}
+
+impl Narrower<'_, '_> {
+    fn fails(&mut self, candidate: &Candidate) -> Result<bool, String> {
+        self.runner.does(candidate, self.question.harm)
+    }
+
+    fn with_fewest_faults(&mut self) -> Result<Candidate, String> {
+        let mut all = self.failing.clone();
+        all.sort_by_key(|candidate| candidate.faults.len());
+        let mut best = all[0].clone();
+        for candidate in all.into_iter().take(TRIMMED) {
+            let trimmed = self.trimmed(candidate)?;
+            if trimmed.faults.len() < best.faults.len() {
+                best = trimmed;
+            }
+            if best.faults.len() <= 1 {
+                break;
+            }
+        }
+        let summed = best.with_faults(with_jumps_summed(&best.faults));
+        Ok(if self.fails(&summed)? { summed } else { best })
+    }
+
+    /// The candidate without the faults that it does not need. Those of an axis belong together.
+    fn trimmed(&mut self, mut candidate: Candidate) -> Result<Candidate, String> {
+        if self.runner.faults.axis.is_some() {
+            return Ok(candidate);
+        }
+        let mut width = candidate.faults.len().div_ceil(FEW_FAULTS).max(1);
+        loop {
+            for from in (0..candidate.faults.len()).step_by(width).rev() {
+                let mut faults = candidate.faults.clone();
+                faults.drain(from..faults.len().min(from + width));
+                let fewer = candidate.with_faults(faults);
+                if self.fails(&fewer)? {
+                    candidate = fewer;
+                }
+            }
+            if width == 1 || candidate.faults.len() > FEW_FAULTS * FEW_FAULTS {
+                return Ok(candidate);
+            }
+            width = width.div_ceil(2);
+        }
+    }
+
+    /// The kind of fault whose size is varied; `None` if no fault of the lead has a size. Kinds for which the file gives
+    /// a range come first, and then those that are not crashes.
+    fn varied_kind(&self, lead: &Candidate) -> Option<FaultKind> {
+        let fixed = self.tenures.all.iter().flat_map(|tenure| &tenure.fixed);
+        let ranged = Vec::from_iter(self.runner.faults.groups.iter().flatten().chain(fixed));
+        let has_range = |fault: &PlannedFault| {
+            let same = ranged.iter().filter(|it| origin(&it.largest) == origin(fault));
+            same.map(|it| it.range(Sizes::Written)).any(|(least, most)| least < most)
+        };
+        let sized = lead.faults.iter().filter(|it| self.runner.size(lead, it.what.kind()).is_some());
+        sized.min_by_key(|it| (!has_range(it), is_crash(it.what.kind()))).map(|it| it.what.kind())
+    }
+
+    /// The edge below the lead. If there is none and the fault is a crash, it is the edge above. Both ends of the result
+    /// are equal if no size is safe.
+    fn edge(&mut self, lead: Candidate, kind: FaultKind) -> Result<Edge, String> {
+        let plan = &self.runner.stage.written;
+        let round_trip = plan.network.latency.max().saturating_mul(2).0;
+        let (least, most) = match self.question.sizes {
+            Sizes::Between { least, most } => (least, most),
+            Sizes::Written => {
+                let written = self.runner.faults.groups.iter().flatten().map(|it| it.range(Sizes::Written).1);
+                (0, written.max().unwrap_or(0).min(plan.length.0).max(2 * self.runner.target.lease().0))
+            }
+        };
+        let suspects = self.suspects(&lead, kind);
+        let below = self.towards(least, &lead, kind, &suspects)?;
+        // Below one round trip, the luck of single messages decides, and not the size.
+        let has_none_below = below.safe == below.breaks || below.safe <= round_trip;
+        if !(has_none_below && is_crash(kind) && self.question.seeks_upper_limit) {
+            return Ok(below);
+        }
+        let above = self.towards(most.max(below.breaks), &below.lead, kind, &suspects)?;
+        // A long crash is harmless only if no other server takes over meanwhile.
+        Ok(if above.safe == above.breaks || self.runner.has_failover { below } else { above })
+    }
+
+    /// The candidates that may do the harm at a size at which the lead does not, with no more faults than it has.
+    fn suspects(&self, lead: &Candidate, kind: FaultKind) -> Vec<Candidate> {
+        let Survey { watched, harmful, crowds, .. } = self.survey;
+        let akin = watched.iter().filter(|(_, class)| class.is_some_and(|it| harmful.contains(&it)));
+        let all = self.failing.iter().chain(akin.map(|(candidate, _)| candidate)).chain(crowds);
+        let most = self.runner.count(lead, kind);
+        let mut seen = BTreeSet::new();
+        let all =
+            all.flat_map(|candidate| with_at_most(candidate, kind, most, self.runner.count(candidate, kind)));
+        affordable(
+            self.runner,
+            all.filter(|it| seen.insert(self.runner.resized(it, kind, 1).key())).collect(),
+        )
+    }
+
+    /// Narrows from the failing candidate that is nearest to `limit`, towards that.
+    fn towards(
+        &mut self,
+        limit: u64,
+        lead: &Candidate,
+        kind: FaultKind,
+        suspects: &[Candidate],
+    ) -> Result<Edge, String> {
+        let most = self.runner.count(lead, kind);
+        let is_comparable = |it: &&Candidate| (1..=most).contains(&self.runner.count(it, kind));
+        let sized = |it: &Candidate| Some((self.runner.size(it, kind)?, it.clone()));
+        let known = Vec::from_iter(
+            [lead].into_iter().chain(self.failing.iter().filter(is_comparable)).filter_map(sized),
+        );
+        let (breaks, lead) =
+            known.iter().min_by_key(|(size, _)| size.abs_diff(limit)).expect("the lead has a size").clone();
+        let mut edge = self.halved(Edge { safe: limit, breaks, lead }, kind, 1)?;
+        edge = self.confirmed(edge, limit, kind, suspects)?;
+        if self.runner.count(&edge.lead, kind) == 1 {
+            let elsewhere = in_all_tenures(self.runner, self.tenures, &edge.lead, self.question.sizes);
+            edge = self.confirmed(edge, limit, kind, &affordable(self.runner, elsewhere))?;
+        }
+        let is_on_safe_side =
+            |size: u64| edge.safe != edge.breaks && size.abs_diff(limit) <= edge.safe.abs_diff(limit);
+        assert!(!known.iter().any(|(size, _)| is_on_safe_side(*size)), "a failing run lies on the safe side");
+        match self.question.precision {
+            Precision::TwoDigits => self.rounded(edge, kind),
+            Precision::Within(_) => Ok(edge),
+        }
+    }
+
+    /// Runs the suspects at the safe size, and narrows again with each that fails there.
+    fn confirmed(
+        &mut self,
+        mut edge: Edge,
+        limit: u64,
+        kind: FaultKind,
+        suspects: &[Candidate],
+    ) -> Result<Edge, String> {
+        for batch in suspects.chunks(BATCH) {
+            while edge.safe != edge.breaks {
+                let at_safe = Vec::from_iter(batch.iter().map(|it| self.runner.resized(it, kind, edge.safe)));
+                self.runner.run(&at_safe, Purpose::Narrow)?;
+                let fails =
+                    |it: &Candidate| self.runner.known(it).is_some_and(|it| it.does(self.question.harm));
+                let Some(lead) = at_safe.into_iter().find(fails) else { break };
+                // A later candidate seldom gains much, so its first step is short.
+                edge = self.halved(Edge { safe: limit, breaks: edge.safe, lead }, kind, 8)?;
+            }
+        }
+        Ok(edge)
+    }
+
+    /// Halves with the lead alone. The first step looks only at one `divisor`th of the interval.
+    fn halved(&mut self, mut edge: Edge, kind: FaultKind, mut divisor: u64) -> Result<Edge, String> {
+        let limit = edge.safe;
+        while let Some(middle) = self.next_size(&edge, kind, std::mem::replace(&mut divisor, 1)) {
+            let candidate = self.runner.resized(&edge.lead, kind, middle);
+            match self.fails(&candidate)? {
+                true => (edge.breaks, edge.lead) = (middle, candidate),
+                false => edge.safe = middle,
+            }
+        }
+        if edge.safe == limit {
+            let candidate = self.runner.resized(&edge.lead, kind, limit);
+            if self.fails(&candidate)? {
+                (edge.breaks, edge.lead) = (limit, candidate);
+            }
+        }
+        Ok(edge)
+    }
+
+    /// A mark inside the interval, or the middle of the part that is next to `breaks`, or else that of the whole.
+    fn next_size(&self, edge: &Edge, kind: FaultKind, divisor: u64) -> Option<u64> {
+        let between = |low, high| self.question.precision.between(low, high, unit(kind));
+        let within = |width: u64| match edge.safe < edge.breaks {
+            true => between(edge.breaks - width, edge.breaks),
+            false => between(edge.breaks, edge.breaks + width),
+        };
+        let width = edge.safe.abs_diff(edge.breaks);
+        let is_inside = |size: &u64| edge.safe.min(edge.breaks) < *size && *size < edge.safe.max(edge.breaks);
+        let mark = self.question.marks.iter().copied().find(is_inside);
+        mark.or_else(|| within(width / divisor)).or_else(|| within(width))
+    }
+
+    /// Moves the failing size away from the safe one to a whole unit, if the lead fails there too.
+    fn rounded(&mut self, edge: Edge, kind: FaultKind) -> Result<Edge, String> {
+        let unit = unit(kind);
+        let breaks = match edge.safe < edge.breaks {
+            true => edge.breaks.next_multiple_of(unit),
+            false => edge.breaks - edge.breaks % unit,
+        };
+        let lead = self.runner.resized(&edge.lead, kind, breaks);
+        Ok(if edge.safe != edge.breaks && self.fails(&lead)? { Edge { breaks, lead, ..edge } } else { edge })
+    }
+
+    fn limit(
+        &mut self,
+        lead: &Candidate,
+        kind: Option<FaultKind>,
+        safe: Option<u64>,
+    ) -> Result<Limit, String> {
+        let outcome = self.runner.known(lead).expect("the lead has failed");
+        let wanted = outcome.broken.iter().filter(|(property, _)| (self.question.harm)(property));
+        let worst =
+            wanted.min_by_key(|(name, run)| severity(name, run.violation.standing == Standing::Inside));
+        let (property, run) = worst.map(|(name, run)| (*name, run.clone())).expect("the lead does the harm");
+        let broken = outcome.broken.clone();
+        if !run.violation.ends_the_run() && !self.runner.is_over() {
+            let again = self.runner.target.run(&run.plan, false)?;
+            self.runner.has_unrepeatable_run |=
+                !broken_in(&self.runner.target, &run.plan, &again).contains_key(property);
+        }
+        let kind = kind.or(lead.faults.first().map(|fault| fault.what.kind()));
+        Ok(Limit {
+            kind,
+            faults: kind.map_or(0, |kind| self.runner.count(lead, kind) as u64),
+            safe,
+            breaks: kind.and_then(|kind| self.runner.size(lead, kind)),
+            property,
+            run,
+            broken,
+        })
+    }
+}
+
+/// The candidate with at most so many faults of this kind: as it is, or with each of its first few series of them.
+fn with_at_most(candidate: &Candidate, kind: FaultKind, most: usize, count: usize) -> Vec<Candidate> {
+    const SERIES: usize = 3;
+    if count <= most {
+        return vec![candidate.clone()];
+    }
+    let series = |first: usize| {
+        let mut nth = 0..;
+        let is_kept = |fault: &&PlannedFault| {
+            fault.what.kind() != kind || nth.next().is_some_and(|nth| nth >= first && nth - first < most)
+        };
+        candidate.with_faults(candidate.faults.iter().filter(is_kept).cloned().collect())
+    };
+    (0..=count - most).take(SERIES).map(series).collect()
+}
+
+/// Replaces the jumps of each clock by one jump, at the time of the last.
+fn with_jumps_summed(faults: &[PlannedFault]) -> Vec<PlannedFault> {
+    let mut all: Vec<PlannedFault> = Vec::new();
+    for mut fault in faults.iter().cloned() {
+        if let Fault::Jump { who, by } = &mut fault.what {
+            all.retain(|earlier| match &earlier.what {
+                Fault::Jump { who: same, by: before } if same == who => {
+                    *by += before;
+                    false
+                }
+                _ => true,
+            });
+        }
+        all.push(fault);
+    }
+    all.retain(|fault| fault.what.kind() != FaultKind::Jump || size_of(&fault.what) != Some(0));
+    all
+}
+
+fn unit(kind: FaultKind) -> u64 {
+    if kind == FaultKind::Drift { 1 } else { Span::from_millis(1).0 }
+}
+
+impl Precision {
+    /// A round size near the middle of two others; `None` if they are close enough.
+    pub(crate) fn between(self, low: u64, high: u64, unit: u64) -> Option<u64> {
+        let middle = low.midpoint(high);
+        match self {
+            Precision::TwoDigits => {
+                let step = unit * 10u64.pow((middle / unit).max(10).ilog10() - 1);
+                let below = middle - middle % step;
+                [below, below + step].into_iter().find(|size| low < *size && *size < high)
+            }
+            Precision::Within(resolution) => {
+                let round = middle - middle % resolution.max(1);
+                let above = round + resolution.max(1);
+                let sizes = [round, above, middle].into_iter().find(|size| low < *size && *size < high);
+                sizes.filter(|_| high - low > resolution.max(1))
+            }
+        }
+    }
+}
+
+/// Converts a quantity to a plain number: nanoseconds, parts per million or a count.
+pub fn amount(quantity: Quantity) -> u64 {
+    match quantity {
+        Quantity::Span(span) => span.0,
+        Quantity::Ppm(amount) | Quantity::Times(amount) => amount,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Precision;
+
+    #[test]
+    fn halving_ends_at_neighbours_with_two_digits() {
+        for (threshold, neighbours) in
+            [(1_730, (1_700, 1_800)), (995, (990, 1_000)), (7, (6, 7)), (4_310, (4_300, 4_321))]
+        {
+            let (mut low, mut high) = (0, 4_321);
+            while let Some(middle) = Precision::TwoDigits.between(low, high, 1) {
+                *(if middle < threshold { &mut low } else { &mut high }) = middle;
+            }
+            assert_eq!((low, high), neighbours);
+        }
+    }
+}

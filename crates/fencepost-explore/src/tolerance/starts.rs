@@ -1,0 +1,302 @@
+//! The moments at which a fault begins: just before each distinct step of a tenure in a recorded run.
+//!
+//! A step that repeats, such as a poll, a renewal or a heartbeat, counts with its first and its last occurrence.
+
+use super::faults::resize;
+use crate::axis::{Axis, lost_in_a_row, numbered};
+use crate::search::{NamedPlace, named};
+use fencepost_model::{
+    Call, ClientEvent, EventKind, Fault, FaultImpact, FaultParameter, Instant, OwnerId, Placement, Plan,
+    PlannedFault, PointKind, ProcessRole, Span, Target, TenureId,
+};
+use fencepost_sim::{FaultPlaceKind, RunResult};
+use std::collections::BTreeMap;
+
+/// A step of a tenure, by which it is recognised in other runs.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Step {
+    pub phase: Phase,
+    pub actor: Actor,
+    pub action: Action,
+    /// Whether this is the last of several occurrences.
+    is_last: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Phase {
+    Acquiring,
+    Holding,
+    Releasing,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Actor {
+    Holder,
+    Rival,
+    /// A server that handles a request of the holder.
+    ServerForHolder,
+    Server,
+    Resource,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) enum Action {
+    /// The run begins, or the previous holder releases the lock.
+    Begin,
+    Point(PointKind, Option<String>),
+    /// A message is under way.
+    Message(&'static str),
+    /// The holder's deadline passes.
+    Deadline,
+}
+
+impl Step {
+    /// Whether a request or an answer of the holder is about to leave or to arrive.
+    pub fn has_message(&self) -> bool {
+        self.actor == Actor::Holder
+            && matches!(self.action, Action::Point(PointKind::Send | PointKind::Deliver, _))
+    }
+}
+
+#[derive(Clone, Debug)]
+pub(super) struct Start {
+    pub step: Step,
+    pub at: Instant,
+    place: Placement,
+    /// The step of the holder that comes at this time. A pause waits for it, because that says more than a time.
+    point: Option<Placement>,
+    /// The number of a message among those of its kind, and the client for which they are counted.
+    message: Option<(u32, Option<String>)>,
+}
+
+/// The times of one tenure in a recorded run.
+#[derive(Clone, Copy)]
+pub(super) struct Turn {
+    pub tenure: TenureId,
+    pub owner: OwnerId,
+    /// The start of the run, or the time at which the previous holder released the lock.
+    began: Instant,
+    pub granted: Instant,
+    pub released: Instant,
+    ended: Instant,
+}
+
+impl Turn {
+    /// The tenures of a run in order. If nobody got the lock, there is one that never begins.
+    pub fn all_in(run: &RunResult) -> Vec<Turn> {
+        let (end, mut turns) = (run.ended_at, Vec::<Turn>::new());
+        let new =
+            |tenure, owner, began, granted| Turn { tenure, owner, began, granted, released: end, ended: end };
+        let is_client =
+            |owner| run.roster.processes[run.roster.process_of(owner).index()].role == ProcessRole::Client;
+        for event in &run.history {
+            let EventKind::Client(client_event) = &event.kind else { continue };
+            match *client_event {
+                ClientEvent::BeliefStarted { tenure, tag, .. } if is_client(tag.owner) => {
+                    let began = turns.last().map_or(Instant::START, |last| last.released.min(event.at));
+                    turns.push(new(tenure, tag.owner, began, event.at));
+                }
+                ClientEvent::Invoked { tag, call: Call::Release, .. } => {
+                    let turn = turns.iter_mut().rfind(|turn| turn.owner == tag.owner && turn.released == end);
+                    turn.into_iter().for_each(|turn| turn.released = event.at);
+                }
+                ClientEvent::Returned { tag, call: Call::Release, .. } => {
+                    let turn = turns.iter_mut().rfind(|turn| turn.owner == tag.owner && turn.ended == end);
+                    turn.into_iter().for_each(|turn| turn.ended = event.at);
+                }
+                _ => {}
+            }
+        }
+        if turns.is_empty() {
+            turns.push(new(TenureId(0), OwnerId(0), Instant::START, end));
+        }
+        turns
+    }
+
+    pub fn client<'a>(&self, run: &'a RunResult) -> &'a str {
+        run.roster.process(run.roster.process_of(self.owner))
+    }
+
+    /// The starts of this tenure, in order.
+    pub fn starts(&self, run: &RunResult) -> Vec<Start> {
+        let places = named(&run.places, &run.roster);
+        let inside = places.iter().filter(|it| (self.began..=self.ended).contains(&it.place.at));
+        let mut all = vec![self.start_at(self.began, Actor::Holder, Action::Begin)];
+        let mut previous = None;
+        for place in inside {
+            // A fault cannot come between the steps of one instant, unless it waits for the sending of a message.
+            let moment = Some((place.place.at, place.process));
+            let is_apart = std::mem::replace(&mut previous, moment) != moment;
+            let Some(start) = self.start_of(place, run) else { continue };
+            if let (Action::Message(label), Actor::ServerForHolder, true) =
+                (&start.step.action, start.step.actor, is_apart)
+            {
+                // The server has held its answer back, for example until a sync.
+                all.push(self.start_at(
+                    start.at,
+                    Actor::ServerForHolder,
+                    Action::Point(PointKind::Send, Some(label.to_string())),
+                ));
+            }
+            if is_apart || !matches!(start.place, Placement::At(_)) {
+                all.push(start);
+            }
+        }
+        let deadline = EventKind::Client(ClientEvent::DeadlineReached { tenure: self.tenure });
+        if let Some(event) =
+            run.history.iter().find(|event| event.kind == deadline && event.at <= self.released)
+        {
+            let just_before = Instant(event.at.0.saturating_sub(1_000));
+            all.push(self.start_at(just_before, Actor::Holder, Action::Deadline));
+        }
+        let mut distinct = first_and_last(all);
+        distinct.sort_by_key(|start| start.at);
+        distinct
+    }
+
+    fn start_of(&self, place: &NamedPlace<'_>, run: &RunResult) -> Option<Start> {
+        let client = self.client(run);
+        let is_for_holder = place.owner == Some(run.roster.owner(self.owner)) || place.client == Some(client);
+        let actor = match place.role {
+            ProcessRole::Client if place.process == client => Actor::Holder,
+            ProcessRole::Client => Actor::Rival,
+            ProcessRole::Server if is_for_holder => Actor::ServerForHolder,
+            ProcessRole::Server if place.owner.is_none() && place.client.is_none() => Actor::Server,
+            ProcessRole::Resource => Actor::Resource,
+            ProcessRole::Server | ProcessRole::Probe => return None,
+        };
+        Some(match &place.place.what {
+            FaultPlaceKind::Sent { label, .. } => Start {
+                place: Placement::WithMessage,
+                message: Some((place.nth, place.client.map(str::to_owned))),
+                ..self.start_at(place.place.at, actor, Action::Message(label))
+            },
+            FaultPlaceKind::Point { kind, message, .. } => {
+                let start = self.start_at(place.place.at, actor, Action::Point(*kind, message.clone()));
+                match (*kind, place.role) {
+                    (PointKind::Send, ProcessRole::Client) => Start { place: place.placement(), ..start },
+                    _ if actor == Actor::Rival => return None,
+                    _ if actor == Actor::Holder => Start { point: Some(place.placement()), ..start },
+                    _ => start,
+                }
+            }
+        })
+    }
+
+    fn start_at(&self, at: Instant, actor: Actor, action: Action) -> Start {
+        let phase = match at {
+            _ if at < self.granted => Phase::Acquiring,
+            _ if at < self.released => Phase::Holding,
+            _ => Phase::Releasing,
+        };
+        let step = Step { phase, actor, action, is_last: false };
+        Start { step, at, place: Placement::At(at.since(Instant::START)), point: None, message: None }
+    }
+}
+
+fn first_and_last(all: Vec<Start>) -> Vec<Start> {
+    let mut first: Vec<Start> = Vec::new();
+    let mut last: BTreeMap<Step, Start> = BTreeMap::new();
+    for mut start in all {
+        if first.iter().all(|known| known.step != start.step) {
+            first.push(start);
+        } else if start.step.actor != Actor::Rival && start.step.actor != Actor::Server {
+            start.step.is_last = true;
+            last.insert(start.step.clone(), start);
+        }
+    }
+    first.into_iter().chain(last.into_values()).collect()
+}
+
+impl Start {
+    /// Whether this is a step of the fault's target, or of a message that the fault can hold up.
+    pub fn suits(&self, fault: &Fault, plan: &Plan, axis: Option<Axis>) -> bool {
+        let Step { phase, actor, action, .. } = &self.step;
+        let is_message = matches!(action, Action::Message(_));
+        let Some(target) = fault.target() else { return is_message && *actor != Actor::Rival };
+        if axis == Some(Axis::DriftPpm) {
+            return *action == Action::Begin;
+        }
+        let is_at_holder = *target == Target::Holder;
+        let affects_messages = !matches!(fault.facts().impact, FaultImpact::Stop | FaultImpact::Sleep);
+        match actor {
+            _ if is_message => false,
+            // A fault of a file waits until there is a holder.
+            _ if is_at_holder && axis.is_none() && *phase == Phase::Acquiring => *action == Action::Begin,
+            Actor::Holder => true,
+            Actor::Rival => !is_at_holder,
+            Actor::ServerForHolder | Actor::Resource if affects_messages => true,
+            Actor::Resource => *target == Target::Named(fencepost_sim::RESOURCE.to_owned()),
+            Actor::ServerForHolder | Actor::Server => !hits_client(target, plan),
+        }
+    }
+
+    /// Places a fault here. A fault of an axis that is meant for the holder strikes `client`, even before its grant.
+    pub fn place(&self, mut fault: PlannedFault, client: Option<&str>) -> PlannedFault {
+        let is_pause_of_axis = client.is_some() && fault.what.facts().impact == FaultImpact::Stop;
+        fault.place = self.point.clone().filter(|_| is_pause_of_axis).unwrap_or(self.place.clone());
+        if let (Fault::Message { kind, nth, client, .. }, Action::Message(label), Some(message)) =
+            (&mut fault.what, &self.step.action, &self.message)
+        {
+            *kind = (*label).to_owned();
+            (*nth, *client) = message.clone();
+        }
+        if let (Some(FaultParameter::Who(who @ Target::Holder)), Some(client)) =
+            (fault.what.parameter_mut("who"), client)
+        {
+            *who = Target::Named(client.to_owned());
+        }
+        fault
+    }
+}
+
+/// Whether the target consists of clients alone.
+pub(super) fn hits_client(target: &Target, plan: &Plan) -> bool {
+    target.members().iter().all(|member| match member {
+        Target::Named(name) => plan.clients.iter().any(|it| it.name == *name || it.owners.contains(name)),
+        other => matches!(other, Target::Holder | Target::Clients),
+    })
+}
+
+/// Every way to inject one fault of an axis, with this size, into the first tenure of a recorded run.
+pub fn placements(axis: Axis, baseline: &Plan, run: &RunResult, size: u64) -> Vec<Vec<PlannedFault>> {
+    let turn = Turn::all_in(run)[0];
+    let mut all = Vec::new();
+    for start in turn.starts(run) {
+        for what in axis.faults(baseline).into_iter().filter(|it| start.suits(it, baseline, Some(axis))) {
+            let fault = start
+                .place(numbered(1, &Placement::At(Span::ZERO), [what]).remove(0), Some(turn.client(run)));
+            let mut faults = axis.background(baseline);
+            faults.extend(if axis == Axis::LossCount { lost_in_a_row(&fault, size) } else { vec![fault] });
+            faults.iter_mut().for_each(|fault| resize(&mut fault.what, size));
+            all.push(faults);
+        }
+    }
+    all
+}
+
+/// The client that gets the lock first in a recorded run.
+pub fn first_holder(run: &RunResult) -> String {
+    Turn::all_in(run)[0].client(run).to_owned()
+}
+
+/// The injection points of a run that are tried: all of them, or a sample.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum PlaceSample {
+    #[default]
+    All,
+    /// Injects faults only at every `nth` point of the run, starting at index `from`, and skips measuring the
+    /// cost of remedies. Tests use this to check thousands of advice files, which together cover all points.
+    Some { nth: usize, from: usize },
+}
+
+impl PlaceSample {
+    #[doc(hidden)]
+    pub fn of<T>(self, places: Vec<T>) -> impl Iterator<Item = T> {
+        let (nth, from) = match self {
+            PlaceSample::All => (1, 0),
+            PlaceSample::Some { nth, from } => (nth.max(1), from % nth.min(places.len()).max(1)),
+        };
+        places.into_iter().skip(from).step_by(nth)
+    }
+}

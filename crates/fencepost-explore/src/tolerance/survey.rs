@@ -1,0 +1,478 @@
+//! Lists and runs the candidates for one range of sizes. Simple ones come first, so that the first failure has a short
+//! story.
+
+use super::Sizes;
+use super::candidate::{Aim, Candidate, Outcome, Purpose, Runner, World};
+use super::ends::{End, digest};
+use super::faults::{RangedFault, duration, is_crash, origin, size_of};
+use super::starts::{PlaceSample, Start};
+use super::tenures::{Tenure, Tenures, draw_crowd};
+use fencepost_model::{Gate, Instant, Placement, PlannedFault, Span, Target, property_name};
+use fencepost_sweep::Harm;
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+/// The most faults in one candidate that the search places.
+const MOST_FAULTS: usize = 5;
+/// The number of candidates, the nearest to harm first, that are repeated in all tenures or get a further fault.
+const LEADS: usize = 3;
+/// The number of runs with all of the scenario's clients. It grows with their number, because luck does.
+const CROWDS: RangeInclusive<u64> = 6..=48;
+/// Their number if luck decides: when they break what no aimed fault does, when all clients share an outage, or when a
+/// replica takes over. Then the timers of all machines race each other.
+const LUCKY_CROWDS: u64 = 240;
+/// The number of candidates in each round for real programs, whose runs take seconds.
+const REAL_ROUND: usize = 24;
+
+#[derive(Clone, Default)]
+pub(super) struct Survey {
+    /// The number of moments at which a fault began.
+    pub placements: usize,
+    /// The candidates that broke anything, in the order of their runs.
+    pub failing: Vec<Candidate>,
+    /// The candidates whose faults were watched, each with the class of the events that followed.
+    pub watched: Vec<(Candidate, Option<u64>)>,
+    /// The classes in which a fault of some size broke anything.
+    pub harmful: BTreeSet<u64>,
+    /// The runs with all of the scenario's clients, and with faults at their drawn times.
+    pub crowds: Vec<Candidate>,
+}
+
+struct Surveyor<'r, 'a> {
+    runner: &'r mut Runner<'a>,
+    tenures: &'r Tenures,
+    sizes: Sizes,
+    survey: Survey,
+    /// All candidates with placed faults so far, each with its class.
+    tried: Vec<(Candidate, Option<u64>)>,
+    /// The ends that were tried, each with the effects or the step for which it was.
+    ends: BTreeSet<(u64, End)>,
+}
+
+impl Survey {
+    pub fn of(
+        runner: &mut Runner<'_>,
+        tenures: &Tenures,
+        sizes: Sizes,
+        sample: PlaceSample,
+        seeds: &BTreeSet<u64>,
+    ) -> Result<Survey, String> {
+        let (tried, ends) = Default::default();
+        let mut surveyor = Surveyor { runner, tenures, sizes, survey: Survey::default(), tried, ends };
+        surveyor.single_faults(sample)?;
+        if sample == PlaceSample::All {
+            surveyor.near_misses()?;
+        }
+        surveyor.several_faults()?;
+        if surveyor.runner.faults.axis.is_none() {
+            surveyor.crowds(seeds)?;
+        }
+        Ok(surveyor.survey)
+    }
+
+    pub fn with_failing_of(&self, other: &Survey) -> Survey {
+        Survey { failing: [&self.failing[..], &other.failing].concat(), ..self.clone() }
+    }
+}
+
+impl Surveyor<'_, '_> {
+    /// Begins each fault at each start of the chosen tenures.
+    fn single_faults(&mut self, sample: PlaceSample) -> Result<(), String> {
+        let unstruck =
+            |tenure: &Tenure| Candidate::unaimed(tenure.world.clone(), tenure.fixed_faults(self.sizes));
+        let unstruck = Vec::from_iter(self.tenures.all.iter().map(unstruck));
+        self.watch_and_end(unstruck, false)?;
+        let mut redundant = BTreeSet::new();
+        for tenure in self.tenures.chosen.iter().map(|index| &self.tenures.all[*index]) {
+            for group in 0..self.runner.faults.groups.len() {
+                let [mut near, mut far] = self.at_every_start(tenure, group);
+                self.survey.placements += near.len() + far.len();
+                near.retain(|it| !redundant.contains(&it.aim));
+                far.retain(|it| !redundant.contains(&it.aim));
+                self.watch_and_end(sample.of([&near[..], &far].concat()).collect(), false)?;
+                redundant.extend(self.redundant(&near));
+            }
+        }
+        Ok(())
+    }
+
+    /// The steps at which a fault has the same effects as at the step before and the step after. In further tenures,
+    /// those two stand for them.
+    fn redundant(&self, in_order: &[Candidate]) -> Vec<Option<Aim>> {
+        let short = |it| self.class_of(&self.with_shortest_crash(it)?);
+        let classes =
+            Vec::from_iter(in_order.iter().map(|it| self.class_of(it).map(|class| (class, short(it)))));
+        let is_between = |three: &[Option<_>]| three[0].is_some() && three.iter().all(|it| *it == three[0]);
+        let steps = classes.windows(3).zip(in_order.iter().skip(1)).filter(|(three, _)| is_between(three));
+        steps.map(|(_, candidate)| candidate.aim.clone()).collect()
+    }
+
+    /// Targets that take part in the tenure share its starts. The others share a third of them.
+    fn at_every_start(&self, tenure: &Tenure, group: usize) -> [Vec<Candidate>; 2] {
+        let faults = &self.runner.faults;
+        let (near, far) = by_involvement(&faults.groups[group], tenure);
+        let suits = |start: &&Start| start.suits(&near[0].largest.what, &tenure.world.plan, faults.axis);
+        let starts = Vec::from_iter(tenure.starts.iter().filter(suits));
+        let shared = |starts: Vec<&Start>, targets: &[&RangedFault]| {
+            let pairs =
+                starts.iter().cycle().zip(targets.iter().cycle()).take(starts.len().max(targets.len()));
+            Vec::from_iter(
+                pairs.map(|(start, fault)| strike(self.runner, tenure, (group, fault), start, self.sizes)),
+            )
+        };
+        [shared(starts.clone(), &near), shared(starts.into_iter().step_by(3).collect(), &far)]
+    }
+
+    /// Runs the candidates, whose faults have their largest sizes, and then ends each fault at the moments that matter.
+    /// An end is tried once for each set of effects, unless `is_thorough`.
+    fn watch_and_end(&mut self, mut watched: Vec<Candidate>, is_thorough: bool) -> Result<(), String> {
+        watched = self.affordable(watched);
+        // What follows a short crash cannot be told from what follows a long one.
+        let short = Vec::from_iter(watched.iter().filter_map(|it| self.with_shortest_crash(it)));
+        watched.extend(self.affordable(short));
+        self.runner.run(&watched, Purpose::Watch)?;
+        let mut ended = Vec::new();
+        for candidate in watched {
+            let (class, effects) = (self.class_of(&candidate), self.effects_of(&candidate));
+            for (end, shorter) in self.ends_of(&candidate) {
+                let scope = match (end, &candidate.aim) {
+                    // Retransmissions count from the message that the fault holds up first.
+                    (End::Retransmission(_), Some(aim)) if aim.step.has_message() => Some(digest(aim)),
+                    _ => effects,
+                };
+                if scope.is_some_and(|scope| self.ends.insert((scope, end))) || is_thorough {
+                    ended.push((shorter, class));
+                }
+            }
+            self.survey.watched.push((candidate.clone(), class));
+            self.note(candidate, class);
+        }
+        let ended = self.affordable(ended);
+        self.judge(ended)
+    }
+
+    fn with_shortest_crash(&self, candidate: &Candidate) -> Option<Candidate> {
+        let fault = candidate.faults.last().filter(|fault| is_crash(fault.what.kind()))?;
+        let (least, most) = self.range_of(candidate, fault);
+        (least < most).then(|| self.runner.resized(candidate, fault.what.kind(), least))
+    }
+
+    /// The candidate with each other size of its last fault. If the search has placed none, all its faults take turns.
+    fn ends_of(&self, candidate: &Candidate) -> Vec<(End, Candidate)> {
+        let Some(outcome) = self.runner.known(candidate) else { return Vec::new() };
+        let mut kinds = BTreeSet::new();
+        let mut all = Vec::new();
+        for (fault, course) in candidate.faults.iter().zip(&outcome.courses).rev() {
+            let kind = fault.what.kind();
+            let (Some(course), Some(size)) = (course, self.runner.size(candidate, kind)) else { continue };
+            if kinds.insert(kind.word()) {
+                let (least, _) = self.range_of(candidate, fault);
+                let ends = course.ends(fault, &candidate.world.plan, (least, size));
+                all.extend(
+                    ends.into_iter().map(|(end, size)| (end, self.runner.resized(candidate, kind, size))),
+                );
+            }
+        }
+        all
+    }
+
+    fn range_of(&self, candidate: &Candidate, fault: &PlannedFault) -> (u64, u64) {
+        let tenure = self.tenure_of(candidate);
+        let mut all =
+            self.runner.faults.groups.iter().flatten().chain(tenure.iter().flat_map(|it| &it.fixed));
+        all.find(|it| origin(&it.largest) == origin(fault)).map_or((0, 0), |it| it.range(self.sizes))
+    }
+
+    fn class_of(&self, candidate: &Candidate) -> Option<u64> {
+        let course = self.runner.known(candidate)?.courses.iter().flatten().next_back()?;
+        Some(digest((course.class, candidate.aim.as_ref().map(|aim| aim.group))))
+    }
+
+    /// Equal for faults that begin in the same phase of a tenure, and cause the same kinds of unusual events.
+    fn effects_of(&self, candidate: &Candidate) -> Option<u64> {
+        let course = self.runner.known(candidate)?.courses.iter().flatten().next_back()?;
+        let Some(aim) = &candidate.aim else { return Some(course.class) };
+        let usual = &self.tenure_of(candidate)?.usual;
+        Some(digest((aim.group, aim.step.phase, Vec::from_iter(course.kinds.difference(usual)))))
+    }
+
+    fn tenure_of(&self, candidate: &Candidate) -> Option<&Tenure> {
+        self.tenures.all.iter().find(|tenure| Arc::ptr_eq(&tenure.world, &candidate.world))
+    }
+
+    /// Repeats the candidates that came nearest to damage in all tenures, because they may lack only luck.
+    fn near_misses(&mut self) -> Result<(), String> {
+        for (lead, class) in self.leads(|it| it.aim.is_some()) {
+            if self.has_damage() {
+                break;
+            }
+            let repeated = in_all_tenures(self.runner, self.tenures, &lead, self.sizes);
+            let kind = lead.faults.last().expect("a lead has a fault").what.kind();
+            let size = self.runner.size(&lead, kind).unwrap_or(0);
+            let same = repeated.iter().map(|it| (self.runner.resized(it, kind, size), class)).collect();
+            let same = self.affordable(same);
+            self.judge(same)?;
+            if !self.has_damage() && self.runner.known(&lead).is_some_and(|it| self.is_unguarded(it)) {
+                self.watch_and_end(repeated, true)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether nothing but the order of events has kept the data safe in this run.
+    fn is_unguarded(&self, outcome: &Outcome) -> bool {
+        let variant = &self.runner.target.variant;
+        let is_open = variant.gate == Gate::None || variant.provider.is_some() || variant.is_planted();
+        let risk = if is_open { Harm::Exclusion } else { Harm::Fencing };
+        outcome.worst().is_some_and(|worst| worst <= risk) && !variant.gate.checks_versions()
+    }
+
+    /// Adds one fault after another, as long as no damage is done: so that they add up, and after each later event.
+    fn several_faults(&mut self) -> Result<(), String> {
+        let mut seen = BTreeSet::new();
+        let is_new = |it: &&Candidate| {
+            let size = it.faults.last().and_then(|fault| size_of(&fault.what));
+            it.aim.is_some() && seen.insert((self.effects_of(it), it.key().0, size))
+        };
+        let first = Vec::from_iter(self.survey.watched.iter().map(|(it, _)| it).filter(is_new).cloned());
+        let Some(mut count) = first.first().map(|it| it.faults.len()) else { return Ok(()) };
+        let (mut spread, mut repeated, mut overlapping) = (first.clone(), first.clone(), first);
+        for _ in 1..MOST_FAULTS {
+            if self.has_damage() {
+                break;
+            }
+            let leads = self.leads(|it| it.aim.is_some() && it.faults.len() == count);
+            let leads = Vec::from_iter(leads.into_iter().map(|(lead, _)| lead));
+            let has_room = |it: &Candidate| !self.with_another(it, &Placement::At(Span::LONGEST)).is_empty();
+            let leads = Vec::from_iter(leads.into_iter().filter(has_room));
+            self.runner.run(&leads, Purpose::Watch)?;
+            let later = self.affordable(leads.iter().flat_map(|lead| self.followed(lead)).collect());
+            spread = self.affordable(spread.iter().filter_map(|it| self.spread(it)).collect());
+            repeated = self.affordable(repeated.iter().filter_map(|it| self.repeated(it, false)).collect());
+            overlapping =
+                self.affordable(overlapping.iter().filter_map(|it| self.repeated(it, true)).collect());
+            let all = spread.iter().chain(&repeated).chain(&overlapping).chain(&later);
+            self.judge(all.map(|candidate| (candidate.clone(), None)).collect())?;
+            count += 1;
+        }
+        Ok(())
+    }
+
+    /// The candidate with each further fault that can begin together with its last.
+    fn followed_at_once(&self, candidate: &Candidate) -> Vec<Candidate> {
+        candidate.faults.last().map_or(Vec::new(), |last| self.with_another(candidate, &last.place))
+    }
+
+    /// The candidate with a further fault at the same moment, of another kind or on another target.
+    fn spread(&self, candidate: &Candidate) -> Option<Candidate> {
+        self.followed_at_once(candidate).into_iter().find(|it| !repeats_a_fault(it))
+    }
+
+    /// The candidate with its last fault once more, as soon as that has ended, or as soon as the scenario repeats it.
+    fn repeated(&self, candidate: &Candidate, overlaps: bool) -> Option<Candidate> {
+        let last = candidate.faults.last()?;
+        let is_same = |it: &Candidate| it.faults.last().is_some_and(|added| added.what == last.what);
+        let (lasts, gap) = (duration(&last.what), self.runner.faults.written.get(origin(last))?.gap);
+        let after = match overlaps {
+            true => Some(gap).filter(|gap| *gap < lasts)?,
+            // A crash needs a victim that is running again, and a pause has to begin before the last one ends.
+            false if is_crash(last.what.kind()) => lasts + Span(1),
+            false => lasts.saturating_sub(Span(1)),
+        };
+        if lasts == Span::ZERO {
+            return self.followed_at_once(candidate).into_iter().find(is_same);
+        }
+        let began = candidate.began? + after;
+        let choices = self.with_another(candidate, &Placement::At(began.since(Instant::START)));
+        Some(Candidate { began: Some(began), ..choices.into_iter().find(is_same)? })
+    }
+
+    /// The lead with a further fault at its last one, and just after each event that follows that.
+    fn followed(&self, lead: &Candidate) -> Vec<Candidate> {
+        let course = self.runner.known(lead).and_then(|outcome| outcome.courses.last()?.as_ref());
+        let Some(course) = course else { return Vec::new() };
+        let mut all = self.followed_at_once(lead);
+        for (nth, (_, time)) in course.events.iter().enumerate() {
+            let place = Placement::At(course.began.since(Instant::START) + *time + Span(1));
+            let choices = self.with_another(lead, &place);
+            all.extend(choices.iter().cycle().nth(nth).cloned());
+        }
+        all
+    }
+
+    /// The candidate with each further fault that the scenario allows at this place. Targets that have not been struck
+    /// come first, and among those the ones that take part in the tenure.
+    fn with_another(&self, candidate: &Candidate, place: &Placement) -> Vec<Candidate> {
+        let Runner { faults, target, .. } = &*self.runner;
+        let (Some(tenure), Some(last)) = (self.tenure_of(candidate), candidate.faults.last()) else {
+            return Vec::new();
+        };
+        let mut choices = Vec::new();
+        for group in &faults.groups {
+            let (near, far) = by_involvement(group, tenure);
+            for ranged in near.into_iter().chain(far) {
+                let (least, most) = ranged.range(self.sizes);
+                let is_alike = ranged.largest.what.kind() == last.what.kind();
+                let size = self.runner.size(candidate, last.what.kind()).filter(|_| is_alike).unwrap_or(most);
+                let name = format!("{}.{}", origin(&ranged.largest), candidate.faults.len() + 1);
+                choices.push(PlannedFault {
+                    name,
+                    place: place.clone(),
+                    ..ranged.sized(size.clamp(least, most))
+                });
+            }
+        }
+        choices.retain(|fault| faults.allows(fault, &candidate.faults, target.lease()));
+        let is_repeat =
+            |fault: &PlannedFault| candidate.faults.iter().any(|it| it.what.target() == fault.what.target());
+        let is_like_last = |fault: &PlannedFault| {
+            fencepost_sweep::signed_size(&fault.what) == fencepost_sweep::signed_size(&last.what)
+        };
+        choices.sort_by_key(|fault| (!is_like_last(fault), is_repeat(fault)));
+        choices
+            .into_iter()
+            .map(|fault| candidate.with_faults([&candidate.faults[..], &[fault]].concat()))
+            .collect()
+    }
+
+    /// Runs the scenario as it is written: at the corners of its ranges, and with its own seeds.
+    fn crowds(&mut self, seeds: &BTreeSet<u64>) -> Result<(), String> {
+        let is_real = self.runner.target.variant.kind.is_real();
+        let count = if is_real { 0 } else { self.runner.stage.owners().saturating_sub(1).pow(2) };
+        let aimed = self.broken_properties();
+        let own = |seed: &u64| {
+            let plan = self.runner.target.plan(*seed);
+            let faults = plan.faults.clone();
+            (Candidate::unaimed(Arc::new(World::of_seed(plan)), faults), None)
+        };
+        self.judge(seeds.iter().map(own).collect())?;
+        self.add_crowds(count.clamp(*CROWDS.start(), *CROWDS.end()))?;
+        let broken = self.broken_properties();
+        let needs_crowd = broken != aimed || broken.contains(property_name::KEEPS_SERVING);
+        if (needs_crowd || self.runner.has_promotion) && !is_real {
+            // If no fault can be aimed, these runs are the whole search.
+            let rounds = if self.runner.faults.groups.is_empty() { 3 } else { 1 };
+            self.add_crowds(rounds * LUCKY_CROWDS)?;
+        }
+        Ok(())
+    }
+
+    /// Draws crowds until there are this many.
+    fn add_crowds(&mut self, count: u64) -> Result<(), String> {
+        let drawn = (self.survey.crowds.len() as u64..count).map(|number| draw_crowd(self.runner, number));
+        let new = Vec::from_iter(drawn.map(|(world, faults)| Candidate::unaimed(Arc::new(world), faults)));
+        self.survey.crowds.extend(new.iter().cloned());
+        // Once damage is found, they are needed only at the safe size.
+        if self.has_damage() { Ok(()) } else { self.judge(new.into_iter().map(|it| (it, None)).collect()) }
+    }
+
+    fn broken_properties(&self) -> BTreeSet<&'static str> {
+        let outcomes = self.survey.failing.iter().filter_map(|candidate| self.runner.known(candidate));
+        outcomes.flat_map(|outcome| outcome.broken.keys().copied()).collect()
+    }
+
+    fn judge(&mut self, candidates: Vec<(Candidate, Option<u64>)>) -> Result<(), String> {
+        self.runner.run(&Vec::from_iter(candidates.iter().map(|(it, _)| it.clone())), Purpose::Judge)?;
+        candidates.into_iter().for_each(|(candidate, class)| self.note(candidate, class));
+        Ok(())
+    }
+
+    fn note(&mut self, candidate: Candidate, class: Option<u64>) {
+        if self.runner.known(&candidate).is_some_and(|outcome| !outcome.broken.is_empty()) {
+            self.survey.failing.push(candidate.clone());
+            self.survey.harmful.extend(class);
+        }
+        self.tried.push((candidate, class));
+    }
+
+    fn has_damage(&self) -> bool {
+        self.runner.findings.breaks.iter().any(|found| found.property == property_name::NO_LOST_UPDATE)
+    }
+
+    /// The wanted candidates that came nearest to damage, each from another step. Runs that went as usual are left out.
+    fn leads(&self, is_wanted: impl Fn(&Candidate) -> bool) -> Vec<(Candidate, Option<u64>)> {
+        let nearness = |(candidate, _): &&(Candidate, Option<u64>)| {
+            let outcome =
+                self.runner.known(candidate).filter(|it| it.is_disturbed || !it.broken.is_empty())?;
+            let worst = outcome.worst().map_or(usize::MAX, |harm| harm as usize);
+            Some((worst, Reverse(outcome.broken.len()), Reverse(outcome.longest_outage)))
+        };
+        let mut all =
+            Vec::from_iter(self.tried.iter().filter(|it| is_wanted(&it.0) && nearness(it).is_some()));
+        all.sort_by_cached_key(nearness);
+        let mut aims = BTreeSet::new();
+        all.into_iter()
+            .filter(|(candidate, _)| aims.insert(candidate.aim.clone()))
+            .take(LEADS)
+            .cloned()
+            .collect()
+    }
+
+    fn affordable<T>(&self, all: Vec<T>) -> Vec<T> {
+        affordable(self.runner, all)
+    }
+}
+
+/// Whether a target meets the same kind of fault twice.
+fn repeats_a_fault(candidate: &Candidate) -> bool {
+    let key = |fault: &PlannedFault| (fault.what.kind(), fault.what.target().cloned());
+    candidate.faults.split_last().is_some_and(|(last, others)| others.iter().any(|it| key(it) == key(last)))
+}
+
+/// All candidates of a round or, for real programs, an even sample of them.
+pub(super) fn affordable<T>(runner: &Runner<'_>, all: Vec<T>) -> Vec<T> {
+    let step = if runner.target.variant.kind.is_real() { all.len().div_ceil(REAL_ROUND).max(1) } else { 1 };
+    all.into_iter().step_by(step).collect()
+}
+
+/// One fault with its largest size, beside the fixed faults of the tenure.
+fn strike(
+    runner: &Runner<'_>,
+    tenure: &Tenure,
+    (group, fault): (usize, &RangedFault),
+    start: &Start,
+    sizes: Sizes,
+) -> Candidate {
+    let (_, most) = fault.range(sizes);
+    let client = runner.faults.axis.map(|_| tenure.client.as_str());
+    let mut placed = start.place(fault.largest.clone(), client);
+    placed.name = origin(&placed).to_owned();
+    let kind = placed.what.kind();
+    let faults = [tenure.fixed_faults(sizes), vec![placed]].concat();
+    let aim = Some(Aim { group, step: start.step.clone() });
+    runner.resized(&Candidate { world: tenure.world.clone(), faults, aim, began: Some(start.at) }, kind, most)
+}
+
+/// The last fault of a candidate at the same step of every recorded tenure, with its largest size.
+pub(super) fn in_all_tenures(
+    runner: &Runner<'_>,
+    tenures: &Tenures,
+    lead: &Candidate,
+    sizes: Sizes,
+) -> Vec<Candidate> {
+    let Some(aim) = &lead.aim else { return Vec::new() };
+    let in_tenure = |(nth, tenure): (usize, &Tenure)| {
+        let start = tenure.starts.iter().find(|start| start.step == aim.step)?;
+        let (near, _) = by_involvement(&runner.faults.groups[aim.group], tenure);
+        Some(strike(runner, tenure, (aim.group, near[nth % near.len()]), start, sizes))
+    };
+    tenures.all.iter().enumerate().filter_map(in_tenure).collect()
+}
+
+/// The faults whose targets take part in a tenure, and the others. If none does, all count as taking part.
+fn by_involvement<'a>(
+    group: &'a [RangedFault],
+    tenure: &Tenure,
+) -> (Vec<&'a RangedFault>, Vec<&'a RangedFault>) {
+    let takes_part = |target: &Target| match target {
+        Target::Named(name) => *name == tenure.client || tenure.voters.contains(name),
+        _ => true,
+    };
+    let is_near = |fault: &&RangedFault| {
+        fault.largest.what.target().is_some_and(|it| it.members().iter().any(takes_part))
+    };
+    let (near, far): (Vec<_>, Vec<_>) = group.iter().partition(is_near);
+    if near.is_empty() { (far, near) } else { (near, far) }
+}

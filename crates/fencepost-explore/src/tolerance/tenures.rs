@@ -1,0 +1,310 @@
+//! Records runs without the movable faults, and chooses the tenures in them that the faults strike.
+
+use super::candidate::{Candidate, Runner, World};
+use super::ends::{exchange, kinds_in};
+use super::faults::RangedFault;
+use super::latecomer::Latecomer;
+use super::stage::{Cast, Speed};
+use super::starts::{Action, Actor, Phase, Start, Turn};
+use super::{DRAWN_AS, Sizes};
+use crate::search::names_any_client;
+use fencepost_model::{
+    Distribution, EventKind, Instant, Plan, PlannedFault, PointKind, Span, TenureEvent, UseCase,
+};
+use fencepost_sim::RunResult;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+/// The number of seeds among which a run takes the one whose clocks are most wrong.
+const CHOICES: u64 = 4;
+/// The number of the holder's timers before which the work ends.
+const TIMERS: usize = 3;
+/// The time within which servers are taken to have elected a leader, when a latecomer is recorded.
+const FIRST_GRANT: Span = Span::from_secs(5);
+/// The number of runs that are recorded if only a sample of the candidates is run.
+const SAMPLED_RUNS: usize = 3;
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Work {
+    Longest,
+    Drawn,
+    Shortest,
+    /// It ends just before a renewal or the deadline, where the least of the lease is left.
+    BeforeTimer(Span),
+}
+
+/// The clients that compete for the lock.
+#[derive(Clone, Copy, PartialEq)]
+enum Rivals {
+    /// All ask at once. There are this many tenures before the last rival's.
+    Racing(u32),
+    Latecomer,
+}
+
+impl Rivals {
+    fn tenures(self) -> u32 {
+        if let Rivals::Racing(tenures) = self { tenures } else { 1 }
+    }
+}
+
+type Recipe = (Speed, Work, Rivals);
+
+const RUNS: [Recipe; 16] = [
+    (Speed::Fastest, Work::Longest, Rivals::Latecomer),
+    (Speed::Slowest, Work::Longest, Rivals::Racing(1)),
+    (Speed::Uneven, Work::Longest, Rivals::Racing(1)),
+    (Speed::Slowest, Work::Longest, Rivals::Latecomer),
+    (Speed::Fastest, Work::Longest, Rivals::Racing(1)),
+    (Speed::Uneven, Work::Longest, Rivals::Racing(1)),
+    (Speed::Uneven, Work::Longest, Rivals::Racing(1)),
+    (Speed::Drawn, Work::Longest, Rivals::Racing(1)),
+    (Speed::Uneven, Work::Longest, Rivals::Racing(2)),
+    (Speed::Uneven, Work::Longest, Rivals::Racing(2)),
+    (Speed::Drawn, Work::Longest, Rivals::Racing(2)),
+    (Speed::Drawn, Work::Shortest, Rivals::Racing(2)),
+    (Speed::Drawn, Work::Drawn, Rivals::Racing(2)),
+    (Speed::Uneven, Work::Drawn, Rivals::Racing(3)),
+    (Speed::Drawn, Work::Drawn, Rivals::Racing(5)),
+    (Speed::Uneven, Work::Longest, Rivals::Racing(5)),
+];
+
+/// One tenure of a recorded run.
+pub(super) struct Tenure {
+    pub world: Arc<World>,
+    /// The faults of the run that stay where they are.
+    pub fixed: Vec<RangedFault>,
+    pub client: String,
+    /// The servers that granted it.
+    pub voters: BTreeSet<String>,
+    pub starts: Vec<Start>,
+    /// The kinds of events in its run.
+    pub usual: BTreeSet<u64>,
+    /// The time at which the lock was first granted in its run; `None` if it never was.
+    first_grant: Option<Span>,
+    released: Instant,
+    shape: Shape,
+    /// The part of the lease that was left when the holder released the lock, in hundredths.
+    left: u64,
+}
+
+/// Tenures of one shape stand for each other.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Shape {
+    speed: Speed,
+    work: Work,
+    /// A later holder has waited, and its session and its token are not new.
+    is_later: bool,
+    /// Whether a fault names its holder.
+    is_named: bool,
+}
+
+pub(super) struct Tenures {
+    /// One from each recorded run.
+    pub all: Vec<Tenure>,
+    /// The indices of those at which every start is tried. Of each shape, that is the one with the fewest votes and the
+    /// least of its lease left.
+    pub chosen: Vec<usize>,
+}
+
+impl Tenures {
+    pub fn record(runner: &mut Runner<'_>, is_sampled: bool) -> Result<Tenures, String> {
+        let recipes = &RUNS[..if is_sampled { SAMPLED_RUNS } else { RUNS.len() }];
+        let mut all = Vec::new();
+        for (seed, &(speed, work, rivals)) in (0..).zip(recipes) {
+            if runner.is_over() {
+                break;
+            }
+            let tenure = record(runner, seed, (speed, work, rivals))?;
+            let is_corner = matches!(speed, Speed::Fastest | Speed::Slowest);
+            let timers = if is_corner { tenure.timers(&runner.stage.written) } else { Vec::new() };
+            all.push(tenure);
+            for time in timers {
+                all.push(record(runner, seed, (speed, Work::BeforeTimer(time), rivals))?);
+            }
+        }
+        // On the slowest network a lock may grant nothing, and then there is nothing to strike.
+        if let Some(latest) = all.iter().filter_map(|tenure| tenure.first_grant).max() {
+            all.retain(|tenure| tenure.first_grant.is_some());
+            runner.stage.start = runner.stage.start.min(latest.saturating_mul(2));
+        }
+        let mut chosen: BTreeMap<Shape, usize> = BTreeMap::new();
+        for (index, tenure) in all.iter().enumerate() {
+            let best = chosen.entry(tenure.shape).or_insert(index);
+            if tenure.weakness() < all[*best].weakness() {
+                *best = index;
+            }
+        }
+        // Work of a drawn length is neither the longest nor the shortest, so it has to be weaker to be worth its runs.
+        let least_left = |work| all.iter().filter(|it| it.shape.work == work).map(|it| it.left).min();
+        chosen.retain(|shape, index| {
+            shape.work != Work::Drawn || Some(all[*index].left) < least_left(Work::Longest)
+        });
+        let mut chosen = Vec::from_iter(chosen.into_values());
+        chosen.sort_unstable();
+        Ok(Tenures { all, chosen })
+    }
+}
+
+impl Tenure {
+    fn of(runner: &Runner<'_>, world: &Arc<World>, run: &RunResult, turn: &Turn) -> Tenure {
+        let (mut voters, mut expires) = (BTreeSet::new(), Instant::NEVER);
+        for event in run.history.iter().take_while(|event| event.at <= turn.released) {
+            let EventKind::Tenure(
+                TenureEvent::Granted { tenure, node, promised, .. }
+                | TenureEvent::Extended { tenure, node, promised },
+            ) = event.kind
+            else {
+                continue;
+            };
+            if tenure == turn.tenure {
+                voters.insert(run.roster.process(node).to_owned());
+                expires = promised.map_or(Instant::NEVER, |lease| event.at + lease);
+            }
+        }
+        let client = turn.client(run).to_owned();
+        let mut movable = runner.faults.groups.iter().flatten();
+        let is_named = movable.any(|it| names_any_client(&it.largest, std::slice::from_ref(&client)));
+        Tenure {
+            world: world.clone(),
+            fixed: Vec::new(),
+            client,
+            voters,
+            starts: turn.starts(run),
+            usual: kinds_in(run).collect(),
+            first_grant: run
+                .measures
+                .as_ref()
+                .and_then(|it| Some(Span::from_micros(it.grants.first()?.at_us))),
+            released: turn.released,
+            shape: Shape { speed: Speed::Uneven, work: Work::Longest, is_later: false, is_named },
+            left: expires.since(turn.released).0 / (runner.target.lease().0 / 100).max(1),
+        }
+    }
+
+    fn weakness(&self) -> (usize, u64) {
+        (self.voters.len(), self.left)
+    }
+
+    /// The fixed faults with their largest sizes.
+    pub fn fixed_faults(&self, sizes: Sizes) -> Vec<PlannedFault> {
+        self.fixed.iter().map(|fault| fault.sized(fault.range(sizes).1)).collect()
+    }
+
+    /// The lengths of work that end just before the holder's timers, as far as the scenario's work can end there.
+    fn timers(&self, written: &Plan) -> Vec<Span> {
+        let is_holding =
+            |start: &&Start| (start.step.phase, start.step.actor) == (Phase::Holding, Actor::Holder);
+        let steps = Vec::from_iter(self.starts.iter().filter(is_holding));
+        let has_read = Action::Point(PointKind::Deliver, Some("read-reply".to_owned()));
+        let Some(begins) = steps.iter().find(|it| it.step.action == has_read).or(steps.first()) else {
+            return Vec::new();
+        };
+        let round_trip = self.world.plan.network.latency.max().saturating_mul(2);
+        let is_timer = |pair: &&[&Start]| {
+            pair[1].step.action == Action::Deadline
+                || pair[1].at.since(pair[0].at) > round_trip.saturating_mul(2)
+        };
+        let times = steps.windows(2).filter(is_timer).map(|pair| match pair[1].step.action {
+            // The timers of a real client are not seen, only the answers to what it sends then.
+            Action::Point(PointKind::Deliver, _) => pair[1].at.since(begins.at).saturating_sub(round_trip),
+            _ => pair[1].at.since(begins.at),
+        });
+        // The calls at earlier timers may not count as work.
+        let times = times
+            .zip(0..)
+            .map(|(time, calls)| time.saturating_sub(exchange(&self.world.plan).saturating_mul(calls)));
+        let hold = &written.workload.hold;
+        let can_end = |time: &Span| hold.min() < *time && *time < hold.max();
+        let just_before =
+            |time: Span| Span::from_millis(time.saturating_sub(Span(1)).as_millis()).max(hold.min());
+        times.filter(can_end).map(just_before).take(TIMERS).collect()
+    }
+}
+
+/// Records one run. Returns its first tenure or, if it has several before the last rival, the weakest later one.
+fn record(runner: &mut Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> Result<Tenure, String> {
+    let (world, fixed) = draw_world(runner, seed, (speed, work, rivals));
+    let mut world = Arc::new(world);
+    let faults = fixed.iter().map(|fault| fault.sized(fault.range(Sizes::Written).1)).collect();
+    let run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
+    let arrived = world.plan.workload.last_arrives.filter(|_| rivals == Rivals::Latecomer);
+    if let Some(latecomer) = arrived.and_then(|arrived| Latecomer::of(&run, arrived)) {
+        world = Arc::new(world.with_latecomer(latecomer));
+    }
+    let turns = Turn::all_in(&run);
+    let with_rival = turns.len().saturating_sub(1).min(rivals.tenures() as usize);
+    let later =
+        turns.iter().take(with_rival).skip(1).map(|turn| (true, Tenure::of(runner, &world, &run, turn)));
+    let weakest = later.min_by_key(|(_, tenure)| (!tenure.shape.is_named, tenure.weakness()));
+    let (is_later, mut tenure) =
+        weakest.unwrap_or_else(|| (false, Tenure::of(runner, &world, &run, &turns[0])));
+    if let Work::BeforeTimer(_) = work {
+        // Its other steps are those of the longest work.
+        let last_call = tenure.released.since(Instant::START).saturating_sub(exchange(&world.plan));
+        tenure.starts.retain(|start| (Instant::START + last_call..=tenure.released).contains(&start.at));
+    }
+    let speed = if speed == Speed::Drawn { Speed::Uneven } else { speed };
+    Ok(Tenure { fixed, shape: Shape { speed, work, is_later, ..tenure.shape }, ..tenure })
+}
+
+/// Draws a duel. Of several seeds, it has the one whose clocks are most wrong.
+fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> (World, Vec<RangedFault>) {
+    let Runner { target, stage, faults, .. } = runner;
+    let error = |plan: &Plan| -> u128 {
+        let machines =
+            plan.machines.iter().filter(|it| it.role == "client").take(2).chain(&plan.machines[..1]);
+        let drifted = |ppm: i32| target.lease().millionths(ppm.unsigned_abs().into()).0;
+        machines.map(|it| u128::from(it.wall_offset.unsigned_abs()) + u128::from(drifted(it.ppm))).sum()
+    };
+    let scenario = target.scenario.drawn_as(DRAWN_AS);
+    let mut series = scenario.plans(&target.variant.name);
+    let choices = if error(&stage.written) == 0 { 1 } else { CHOICES };
+    let plans = (0..choices).map(|nth| Plan::clone(series.draw(seed * choices + nth)));
+    let mut plan = target.fitted(plans.max_by_key(error).expect("there is a choice"));
+    let fixed = faults.fixed_in(&plan, &series);
+    speed.apply_to(&mut plan);
+    let workload = &mut plan.workload;
+    if workload.use_case() != Some(UseCase::Scheduler) {
+        workload.think = Distribution::constant(workload.think.min());
+    }
+    workload.hold = match work {
+        Work::Longest => Distribution::constant(workload.hold.max()),
+        Work::Drawn => workload.hold.clone(),
+        Work::Shortest => Distribution::constant(workload.hold.min()),
+        Work::BeforeTimer(time) => Distribution::constant(time),
+    };
+    // The clients that any of the faults names have to stay.
+    plan.faults = fixed.iter().chain(faults.groups.iter().flatten()).map(|it| it.largest.clone()).collect();
+    let cast = stage.cast_duel(&mut plan, rivals.tenures());
+    if rivals == Rivals::Latecomer && matches!(cast, Cast::Duel { .. }) && plan.clients.len() > 1 {
+        plan.workload.last_arrives = Some(stage.start.min(FIRST_GRANT) + plan.workload.hold.max());
+    }
+    (runner.world(plan, cast), fixed)
+}
+
+/// One of the scenario's runs with the search's random values, at the corner of its ranges that this number selects.
+pub(super) fn draw_crowd(runner: &Runner<'_>, number: u64) -> (World, Vec<PlannedFault>) {
+    let Runner { target, stage, .. } = runner;
+    let scenario = target.scenario.drawn_as(DRAWN_AS);
+    let mut series = scenario.plans(&target.variant.name);
+    let seed = RUNS.len() as u64 * CHOICES + number;
+    let mut plan = target.fitted(Plan::clone(series.draw(seed)));
+    let (extremes, hold) = (series.extreme_faults(seed), plan.workload.hold.clone());
+    let is_chosen = |bit: u32| (number + 1) >> bit & 1 == 1;
+    if is_chosen(0) {
+        plan.faults.iter_mut().for_each(|fault| *fault = RangedFault::of(fault, &extremes).largest);
+    }
+    plan.workload.hold = match number % 3 {
+        0 => Distribution::constant(hold.max()),
+        1 => hold,
+        _ => Distribution::constant(hold.min()),
+    };
+    match (is_chosen(2), is_chosen(3)) {
+        (true, true) => Speed::Slowest.apply_to(&mut plan),
+        (true, false) => Speed::Uneven.apply_to(&mut plan),
+        (false, _) => {}
+    }
+    stage.thin_out(&mut plan);
+    let faults = plan.faults.clone();
+    (runner.world(plan, Cast::AsWritten), faults)
+}

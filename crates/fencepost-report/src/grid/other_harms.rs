@@ -1,0 +1,85 @@
+//! Names the harms that the short grid leaves out because they are not damage to the data.
+
+use super::margin;
+use super::safety::unsafe_harms;
+use super::settings::without_twins;
+use super::short::{FaultFamily, OtherHarm, ShortCell, ShortGrid};
+use crate::formatting::{distinct, list};
+use fencepost_explore::grid::{GridLock, Harm};
+use fencepost_model::property_name::EXCLUSIVE_GRANT;
+
+pub(crate) const OTHER_HARMS: &str = "What else can go wrong?";
+
+const NO_FAULT: &str = "without a fault";
+
+/// One line for each harm, with the locks that have it and their margins.
+pub(crate) fn other_harms(grid: &ShortGrid<'_>) -> Vec<(&'static str, String)> {
+    let mut all: Vec<(Harm, &'static str, &str, String)> = Vec::new();
+    for (row, lock) in grid.locks.iter().enumerate() {
+        for (family, cells) in &grid.columns {
+            let shown = cells[row].others.iter().filter(|other| is_shown(lock, &cells[row], other));
+            all.extend(shown.map(|other| (other.harm, name(other), &*lock.name, cause(*family, other))));
+        }
+    }
+    all.sort_by_key(|(harm, ..)| *harm);
+    let line = |name: &'static str| {
+        let causes_of = |lock: &str| {
+            let causes = distinct(all.iter().filter(|it| (it.1, it.2) == (name, lock)).map(|it| &*it.3));
+            if causes.contains(&NO_FAULT) { NO_FAULT.to_owned() } else { list(causes) }
+        };
+        let locks = distinct(all.iter().filter(|it| it.1 == name).map(|it| it.2));
+        let clause = |causes: String| {
+            let same = Vec::from_iter(locks.iter().copied().filter(|lock| causes_of(lock) == causes));
+            format!("{}: {causes}", without_twins(&same))
+        };
+        let clauses = distinct(locks.iter().map(|lock| causes_of(lock))).into_iter().map(clause);
+        (name, Vec::from_iter(clauses).join("; ") + explanation(name))
+    };
+    distinct(all.iter().map(|it| it.1)).into_iter().map(line).collect()
+}
+
+/// Two holders are news only if nothing guards the data, and if they begin clearly before its damage does.
+fn is_shown(lock: &GridLock, cell: &ShortCell<'_>, other: &OtherHarm<'_>) -> bool {
+    match other.harm {
+        Harm::Exclusion if !unsafe_harms(lock).contains(&Harm::Exclusion) => false,
+        Harm::Exclusion => cell.worst.is_none() || begins_sooner(other, cell),
+        Harm::Progress => other.is_stall || other.margin.is_some_and(|(margin, _)| margin.fault.is_none()),
+        _ => true,
+    }
+}
+
+fn begins_sooner(other: &OtherHarm<'_>, cell: &ShortCell<'_>) -> bool {
+    let (Some((own, _)), Some((of_data, _))) = (other.margin, cell.margin) else { return false };
+    let sizes = own.safe.zip(of_data.safe).filter(|_| own.times == of_data.times);
+    let is_close = sizes.is_some_and(|(own, of_data)| own.abs_diff(of_data) <= of_data / 10);
+    own.rank() < of_data.rank() && !is_close
+}
+
+fn name(other: &OtherHarm<'_>) -> &'static str {
+    match other.harm {
+        Harm::Fencing => "refused holders",
+        Harm::Exclusion if other.margin.is_some_and(|(it, _)| it.property == EXCLUSIVE_GRANT) => {
+            "granted twice"
+        }
+        Harm::Exclusion => "two holders",
+        Harm::Progress => "stalls",
+        _ => "wrong replies",
+    }
+}
+
+fn explanation(name: &str) -> &'static str {
+    match name {
+        "refused holders" => ". Tokens go back, so the database refuses new holders",
+        "granted twice" => ". The first lease still runs, but its holder may be done",
+        _ => "",
+    }
+}
+
+fn cause(family: FaultFamily, other: &OtherHarm<'_>) -> String {
+    let Some((found, _)) = other.margin else { return format!("{}, of unknown size", family.word()) };
+    match margin::plain(found) {
+        None => NO_FAULT.to_owned(),
+        Some(text) if family == FaultFamily::LateWrite => format!("{text} from the data too"),
+        Some(text) => text,
+    }
+}
