@@ -1,24 +1,40 @@
 //! Asks a second question whose answer has to fit the grid's: another command, or a change that cannot help.
 
-use super::answer::{Answer, Flaw, TOLERANCE, event, seconds};
+use super::answer::{Answer, Flaw, Margin, Safe, TOLERANCE, event, seconds};
 use super::setting::{Column, Renewal, Setting, time};
 use fencepost_sweep::Harm;
+use serde_json::Value;
 
 pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
-    let axis = match setting.column {
-        _ if setting.repeats => None,
-        Column::Pause => Some("pause.hold"),
-        Column::SkewServer if setting.family() == "redis" => Some("jump.by"),
-        _ => None,
-    };
-    let difference = match (setting.question, axis) {
-        (0..2, _) => renamed(setting, answer),
-        (2..4, _) => widened(setting, answer),
+    let difference = match (setting.question, axis(setting)) {
+        (0, _) => renamed(setting, answer),
+        (1, _) => widened(setting, answer),
         (4..8, Some(axis)) => by_margin(setting, answer, axis),
-        (_, Some(axis)) => by_advise(setting, answer, axis),
-        _ => None,
+        (8.., Some(axis)) => by_advise(setting, answer, axis),
+        _ => return Vec::from_iter(by_story(setting, answer).map(|why| (Flaw::WrongStory, why))),
     };
     Vec::from_iter(difference.map(|why| (Flaw::Disagreement, why)))
+}
+
+/// The axis that has the fault of this column among its own; `None` if the fault has no size, or needs another.
+fn axis(setting: &Setting) -> Option<&'static str> {
+    match setting.column {
+        Column::Pause | Column::PauseLeader => Some("pause.hold"),
+        Column::Partition | Column::Renewal | Column::Split => Some("cut.hold"),
+        Column::Crash => Some("down.hold"),
+        Column::SkewServer => Some("jump.by"),
+        Column::CrashHolder | Column::SkewClients | Column::Lag => None,
+    }
+}
+
+/// Whether the axis has no other faults than the column, so that it may not be stricter either.
+fn is_whole_axis(setting: &Setting) -> bool {
+    match setting.column {
+        Column::Pause => true,
+        Column::Renewal => setting.renewal != Renewal::Never && !setting.is_preset(),
+        Column::Crash | Column::SkewServer => setting.family() == "redis",
+        _ => false,
+    }
 }
 
 /// Whether a safe size is too large beside a margin of the grid, which was rounded down to two digits.
@@ -29,10 +45,13 @@ fn exceeds(safe: f64, rounded: f64) -> bool {
 
 /// Whether one answer reassures where the other does not.
 fn is_kinder(one: &Answer, other: &Answer) -> bool {
-    let is_wider = |safe| other.worst.is_some() && exceeds(safe, other.safe_up_to().unwrap_or(0.0));
+    let is_wider = |margin: &Margin| {
+        let same = other.margin(margin.harm).filter(|it| it.count == margin.count);
+        same.zip(margin.safe_up_to())
+            .is_some_and(|(same, safe)| exceeds(safe, same.safe_up_to().unwrap_or(0.0)))
+    };
     one.unclear.is_none()
-        && (other.worst.is_some_and(|harm| one.misses(harm).is_some())
-            || one.safe_up_to().is_some_and(is_wider))
+        && (other.worst.is_some_and(|harm| one.misses(harm).is_some()) || one.margins.iter().any(is_wider))
 }
 
 fn renamed(setting: &Setting, answer: &Answer) -> Option<String> {
@@ -48,30 +67,83 @@ fn widened(setting: &Setting, answer: &Answer) -> Option<String> {
     is_kinder(&other, answer).then(|| format!("with sizes of {size:?}, it gets {other:?}"))
 }
 
-/// The largest size at which the grid sees no second holder; `None` if it names none.
-fn safe_size(setting: &Setting, answer: &Answer) -> Option<f64> {
-    match answer.worst {
-        None => Some(setting.size.1),
-        Some(_) => answer.safe_up_to().filter(|_| answer.harm_at_margin <= Some(Harm::Exclusion)),
+/// The story of the worst harm has that harm, and as many faults of the same size as its margin.
+fn by_story(setting: &Setting, answer: &Answer) -> Option<String> {
+    let margin = answer.margins.first()?;
+    let scenario = Box::leak(setting.text().into_boxed_str());
+    let catalogue = fencepost::catalogue().with_scenario("mine/drawn.toml", scenario);
+    let (index, case) =
+        (fencepost::ScenarioIndex::built_in(&catalogue), format!("drawn/it@{}", margin.harm.word()));
+    let story = fencepost::replay(&catalogue, &index, &case, fencepost::sim::Runtime::best()).unwrap();
+    let mut broken = story.result.judgement.properties.iter().filter(|it| it.verdict.is_violated());
+    let count = story.plan.faults.iter().filter(|it| Some(it.what.word()) == margin.fault.as_deref()).count();
+    let is_right = broken.any(|it| Harm::of_property(it.property) == margin.harm) && count == margin.count;
+    (!is_right).then(|| format!("its story has {:?}", story.plan.faults))
+}
+
+/// The sizes up to which, and from which, one fault does not do this harm according to the grid.
+fn safe_sizes(setting: &Setting, answer: &Answer, harm: Harm) -> (f64, f64) {
+    match answer.margin(harm).filter(|margin| margin.count <= 1).map(|margin| margin.safe) {
+        None => (setting.size.1, setting.size.0),
+        Some(None) => (0.0, f64::MAX),
+        Some(Some(Safe::UpTo(safe))) => (safe, f64::MAX),
+        Some(Some(Safe::From(safe))) => (0.0, safe),
+    }
+}
+
+/// The same two sizes for a property, according to `margin`.
+fn sizes_of_edge(edge: &Value, setting: &Setting) -> (f64, f64) {
+    let safe = seconds(&edge["values"]["safe"]);
+    match edge["shape"].as_str().unwrap() {
+        "safe" | "untried" => (setting.size.1, setting.size.0),
+        "below" => (safe.unwrap(), f64::MAX),
+        "above" => (0.0, safe.unwrap()),
+        _ => (0.0, f64::MAX),
     }
 }
 
 fn by_margin(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
-    let of_grid = safe_size(setting, answer)?;
-    let [to, resolution] = [setting.size.1, of_grid.max(0.1) / 100.0].map(|it| time(it).replace('\'', ""));
+    let finest = answer.margins.iter().filter_map(|it| it.breaks).fold(setting.size.1, f64::min).max(0.1);
+    let [to, resolution] = [setting.size.1, finest / 100.0].map(|it| time(it).replace('\'', ""));
     let command = format!("margin FILE --axis {axis} --to {to} --steps 1 --resolution {resolution}");
     let result = event(&command, "drawn", &setting.text(), "margin");
-    let edges = result["edges"].as_array().unwrap().iter().filter(|edge| edge["shape"] != "safe");
-    let safe =
-        edges.map(|edge| seconds(&edge["values"]["safe"]).unwrap_or(0.0)).fold(setting.size.1, f64::min);
-    (exceeds(safe, of_grid) || of_grid > safe * (1.0 + TOLERANCE))
-        .then(|| format!("`margin` calls {safe} s safe"))
+    let differs = |harm: &Harm| {
+        let edges = result["edges"].as_array().unwrap().iter();
+        let edges = edges.filter(|edge| Harm::of_property(edge["property"].as_str().unwrap()) == *harm);
+        let sizes = edges.map(|edge| sizes_of_edge(edge, setting));
+        let (up_to, from) = sizes.fold((f64::MAX, 0.0_f64), |all, one| (all.0.min(one.0), all.1.max(one.1)));
+        let (grid_up_to, grid_from) = safe_sizes(setting, answer, *harm);
+        let is_done = answer.margin(*harm).is_some_and(|it| it.count <= 1);
+        let is_lax = is_done
+            && (exceeds(up_to, grid_up_to) || from < setting.size.1 && exceeds(grid_from * 0.9, from));
+        // The grid only looks below the file's range if it has found the harm inside.
+        let is_strict = is_whole_axis(setting)
+            && (up_to > 0.0 || is_done)
+            && (grid_up_to > up_to * (1.0 + TOLERANCE)
+                || from < setting.size.1 && from > grid_from * (1.0 + TOLERANCE));
+        is_lax || is_strict
+    };
+    let harm = [Harm::Data, Harm::Exclusion].into_iter().find(differs)?;
+    Some(format!(
+        "`margin` differs about {harm:?}: {}",
+        result["edges"]
+            .as_array()
+            .unwrap()
+            .iter()
+            .map(|it| format!("{} {} {}; ", it["property"], it["shape"], it["values"]))
+            .collect::<String>()
+    ))
 }
 
 /// `advise` assumes a rival at the worst moment, so it may be stricter by the time that a client waits between attempts.
+/// It has one tolerance for two holders and damage together, and none for faults of servers that go on running.
 fn by_advise(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
-    let of_grid = safe_size(setting, answer)
-        .filter(|_| setting.gate() == "none" && setting.renewal != Renewal::ByHolder)?;
+    let is_hazard = !matches!(setting.column, Column::Partition | Column::PauseLeader | Column::Split);
+    if !is_hazard || setting.gate() != "none" || setting.renewal == Renewal::ByHolder {
+        return by_margin(setting, answer, axis);
+    }
+    let [of_data, of_holders] = [Harm::Data, Harm::Exclusion].map(|harm| safe_sizes(setting, answer, harm).0);
+    let of_grid = of_data.min(of_holders);
     let round_trip = 2.0 * setting.latency.map_or(0.02, |(_, most)| most);
     let text = format!(
         "{}obeys-deadline = {}\n[environment]\nholds.max = {}\nround-trip.max = {}\n",
@@ -81,10 +153,12 @@ fn by_advise(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
         time(round_trip)
     );
     let result = event("advise FILE", "drawn", &text, "advice");
-    let row = result["hazards"].as_array().unwrap().iter().find(|row| row["axis"] == axis).unwrap();
+    let row = result["hazards"].as_array().unwrap().iter().find(|row| row["axis"] == axis)?;
     let safe = seconds(&row["safe"]).unwrap_or(0.0);
-    let is_lax = answer.worst.is_some() && exceeds(safe, of_grid);
+    let is_lax = of_grid < setting.size.1 && exceeds(safe, of_grid);
     let allowance = 2.0 * setting.retry() + 8.0 * round_trip;
-    let is_strict = !setting.is_preset() && of_grid > safe * (1.0 + TOLERANCE) + allowance;
+    let is_comparable =
+        is_whole_axis(setting) && !setting.is_preset() && axis != "cut.hold" && axis != "down.hold";
+    let is_strict = is_comparable && of_grid > safe * (1.0 + TOLERANCE) + allowance;
     (is_lax || is_strict).then(|| format!("`advise` calls {safe} s safe"))
 }

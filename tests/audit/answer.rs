@@ -14,6 +14,12 @@ pub enum Flaw {
     /// The cell lacks another harm that is worse than those which it has.
     MissedHarm,
     MarginTooLarge,
+    /// Fewer faults than the cell names do its harm.
+    WrongCount,
+    /// The story of a margin has another harm, count or size than the margin.
+    WrongStory,
+    /// A row changes if another lock is named.
+    DependsOnCompany,
     /// A harm or a small margin that arithmetic rules out.
     FalseAlarm,
     Disagreement,
@@ -27,25 +33,41 @@ pub enum Safe {
     From(f64),
 }
 
+/// The margin of one harm.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Margin {
+    pub harm: Harm,
+    /// The kind of fault that it is about; `None` if the harm needs none.
+    pub fault: Option<String>,
+    pub count: usize,
+    /// `None` if the cell calls no size safe.
+    pub safe: Option<Safe>,
+    pub breaks: Option<f64>,
+}
+
 /// One cell of the grid.
 #[derive(Debug)]
 pub struct Answer {
     pub worst: Option<Harm>,
-    /// The kind of fault that the margin is about, and its safe sizes. `None` if the cell calls no size safe.
-    pub margin: Option<(String, Safe)>,
-    pub harm_at_margin: Option<Harm>,
+    /// One for each harm that was done, the worst first.
+    pub margins: Vec<Margin>,
     pub unclear: Option<String>,
 }
 
-/// Runs a command on a file with this name and text, and returns its JSON event of this kind.
-pub fn event(command: &str, name: &str, text: &str, kind: &str) -> Value {
+/// Runs a command on a file with this name and text, and returns its lines of JSON.
+fn json_lines(command: &str, name: &str, text: &str) -> (Vec<Value>, String) {
     let project = TempProject::new();
     project.write(&format!("{name}.toml"), text);
     let program = std::env::var("AUDIT_PROGRAM").unwrap_or_else(|_| BINARY.to_owned());
     let arguments = format!("{} --format json", command.replace("FILE", &format!("{name}.toml")));
     let output = CommandOutput::of(&mut command_in(&project.folder, &program, &arguments));
-    let mut events = output.stdout.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
-    events.find(|event| event["event"] == kind).unwrap_or_else(|| panic!("{text}\n{}", output.stderr))
+    (output.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect(), output.stderr)
+}
+
+/// Runs a command on a file with this name and text, and returns its JSON event of this kind.
+pub fn event(command: &str, name: &str, text: &str, kind: &str) -> Value {
+    let (events, errors) = json_lines(command, name, text);
+    events.into_iter().find(|event| event["event"] == kind).unwrap_or_else(|| panic!("{text}\n{errors}"))
 }
 
 pub fn seconds(nanos: &Value) -> Option<f64> {
@@ -61,17 +83,34 @@ impl Answer {
     }
 
     pub fn of_cell(cell: &Value) -> Answer {
-        let (worst, margin) = (cell["failures"][0]["harm"].as_str().and_then(Harm::of), &cell["margin"]);
-        let sizes = seconds(&margin["safe"]).zip(seconds(&margin["breaks"]));
-        let safe =
-            sizes.map(|(safe, breaks)| if safe < breaks { Safe::UpTo(safe) } else { Safe::From(safe) });
-        let is_clear = cell["verdict"] == "held" || worst.is_some() && !margin.is_null();
+        let harms = Vec::from_iter(
+            cell["failures"].as_array().unwrap().iter().map(|it| it["harm"].as_str().unwrap()),
+        );
+        // Builds up to f9526dda have one margin for the whole cell.
+        let all =
+            cell["margins"].as_array().cloned().unwrap_or_else(|| vec![cell["margin"].clone(); harms.len()]);
+        let margin = |(margin, harm): (&Value, &&str)| {
+            let sizes = seconds(&margin["safe"]).zip(seconds(&margin["breaks"]));
+            Margin {
+                harm: Harm::of(margin["harm"].as_str().unwrap_or(harm)).unwrap(),
+                fault: margin["fault"].as_str().map(str::to_owned),
+                count: margin["times"].as_u64().unwrap_or(0) as usize,
+                safe: sizes
+                    .map(|(safe, breaks)| if safe < breaks { Safe::UpTo(safe) } else { Safe::From(safe) }),
+                breaks: seconds(&margin["breaks"]),
+            }
+        };
+        let margins = Vec::from_iter(all.iter().filter(|it| !it.is_null()).zip(&harms).map(margin));
+        let is_clear = cell["verdict"] == "held" || !harms.is_empty() && margins.len() == harms.len();
         Answer {
-            worst,
-            margin: margin["fault"].as_str().map(str::to_owned).zip(safe),
-            harm_at_margin: margin["property"].as_str().map(Harm::of_property),
+            worst: harms.first().copied().and_then(Harm::of),
+            margins,
             unclear: (!is_clear).then(|| format!("{}: {}", cell["verdict"], cell["unclear"])),
         }
+    }
+
+    pub fn margin(&self, harm: Harm) -> Option<&Margin> {
+        self.margins.iter().find(|margin| margin.harm == harm)
     }
 
     /// The flaw of this answer, given that the harm can be done.
@@ -84,10 +123,16 @@ impl Answer {
         }
     }
 
-    /// The largest size of the fault that the margin calls safe, if smaller ones are safe too.
+    /// The largest size of the fault that all margins call safe, if smaller ones are safe too.
     pub fn safe_up_to(&self) -> Option<f64> {
-        match self.margin {
-            Some((_, Safe::UpTo(safe))) => Some(safe),
+        self.margins.iter().map(Margin::safe_up_to).reduce(|one, other| Some(one?.min(other?)))?
+    }
+}
+
+impl Margin {
+    pub fn safe_up_to(&self) -> Option<f64> {
+        match self.safe {
+            Some(Safe::UpTo(safe)) => Some(safe),
             _ => None,
         }
     }

@@ -13,10 +13,15 @@ pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
     if answer.worst.is_some_and(|worst| is_ruled_out(setting, worst)) {
         flaws.push((Flaw::FalseAlarm, "arithmetic rules that out".to_owned()));
     }
-    if let Some(safe) = answer.safe_up_to().filter(|_| has_margin(setting)) {
-        let why = format!("arithmetic gives a margin of {} s", setting.spare());
-        if safe > breaks_from(setting) {
+    let of_lease = answer.margins.iter().filter(|it| has_margin(setting) && it.harm <= Harm::Exclusion);
+    for (margin, safe) in of_lease.filter_map(|it| Some((it, it.safe_up_to()?))) {
+        let why = format!("arithmetic gives {:?} a margin of {} s", margin.harm, setting.spare());
+        let is_certain =
+            certain(setting).is_some_and(|worst| worst <= margin.harm) && margin.harm != Harm::Fencing;
+        if is_certain && safe > breaks_from(setting) {
             flaws.push((Flaw::MarginTooLarge, why));
+        } else if is_certain && margin.count > 1 {
+            flaws.push((Flaw::WrongCount, "arithmetic gives one fault".to_owned()));
         } else if is_steady(setting) && safe < 0.9 * safe_up_to(setting) {
             // A margin is rounded down to two digits, which takes up to a tenth.
             flaws.push((Flaw::FalseAlarm, why));

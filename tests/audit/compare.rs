@@ -3,6 +3,7 @@
 use super::answer::{Answer, Flaw, event};
 use super::setting::{Column, Network, Renewal, Setting, time};
 use super::{arithmetic, plain_runs};
+use serde_json::Value;
 
 const COLUMNS: [(&str, Column); 9] = [
     ("job-crash-holder", Column::CrashHolder),
@@ -45,7 +46,8 @@ fn as_compared(setting: &Setting, column: Column) -> Setting {
         column,
         size: (0.01, largest),
         work: (0.15 * work, work),
-        latency: setting.latency.map(|(_, most)| (most / 2.0, most)),
+        latency: setting.latency.map(|(_, most)| (most / 20.0, most)),
+        has_long_tail: true,
         length: 3.0 + 2.0 * work + setting.lease + largest,
         repeats: matches!(column, Column::Crash | Column::SkewServer),
         clients: 3,
@@ -55,6 +57,21 @@ fn as_compared(setting: &Setting, column: Column) -> Setting {
         obeys_deadline: false,
         ..setting.clone()
     }
+}
+
+/// The row of the setting's lock has to be the same beside a lock with another lease.
+pub fn company(setting: &Setting) -> Vec<(Flaw, String)> {
+    let text = format!("format = 3\ntitle = 'Drawn'\n[variant.it]\n{}", setting.lock_keys());
+    let row = |command: &str| {
+        let grid = event(command, "drawn", &text, "grid");
+        let of_lock = grid["answers"].as_array().unwrap().iter().filter(|it| it["variant"] == "it");
+        let cell = |it: &Value| ["faults", "text", "damage"].map(|key| it[key].to_string()).join(" ");
+        Vec::from_iter(of_lock.map(cell))
+    };
+    let (alone, together) = (row("compare FILE --jobs 1"), row("compare shedlock FILE --jobs 1"));
+    Vec::from_iter(
+        (alone != together).then(|| (Flaw::DependsOnCompany, format!("{alone:?}, but {together:?}"))),
+    )
 }
 
 /// Arithmetic checks every column, and plain runs check the drawn one.

@@ -58,7 +58,7 @@ fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, flaws: fn(&Sett
     let right = all.iter().filter(|flaws| flaws.is_empty()).count();
     println!("seed {seed}: {right} of {} settings are right; {counts:?}", all.len());
     let unclear = counts.remove(&Flaw::Unclear).unwrap_or(0);
-    assert!(counts.is_empty() && unclear * 50 <= all.len(), "{counts:?}, and {unclear} unclear");
+    assert!(counts.is_empty() && unclear * 100 <= all.len(), "{counts:?}, and {unclear} unclear");
 }
 
 #[test]
@@ -100,6 +100,17 @@ fn compare_is_right_for_a_sample_of_drawn_jobs() {
 #[ignore = "needs --long"]
 fn compare_is_right_for_many_drawn_jobs() {
     audit(4, 70, |it| compare::can_ask(it) && it.lease <= 30.0, compare::flaws);
+}
+
+#[test]
+fn a_row_is_the_same_alone_and_in_company() {
+    audit(5, 2, |_| true, compare::company);
+}
+
+#[test]
+#[ignore = "needs --long"]
+fn many_rows_are_the_same_alone_and_in_company() {
+    audit(6, 40, |it| it.lease <= 30.0, compare::company);
 }
 
 #[test]

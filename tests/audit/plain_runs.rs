@@ -1,6 +1,6 @@
 //! Holds a cell against plain random runs, with the file's ranges and at their corners.
 
-use super::answer::{Answer, Flaw, Safe, TOLERANCE};
+use super::answer::{Answer, Flaw, Margin, Safe, TOLERANCE};
 use super::setting::{Column, Range, Setting};
 use crate::support::{parse_scenario, run_plan};
 use fencepost_sweep::Harm;
@@ -9,20 +9,40 @@ use fencepost_sweep::Harm;
 const RUNS: u64 = 200;
 const STEPS: u64 = 1_000_000;
 
+/// The faults that a plain run keeps: so many in a row of one kind, and all of other kinds.
+type Kept<'a> = Option<(&'a str, usize)>;
+
 pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
     let mut flaws = Vec::new();
     if answer.worst != Some(Harm::Data) {
-        flaws.extend(first_flaw(setting, |harm| answer.misses(harm)));
+        flaws.extend(first_flaw(setting, None, |harm| answer.misses(harm)));
     }
-    // Of the two faults of `lag`, only the delay has the drawn size.
-    let margin =
-        answer.margin.as_ref().filter(|(fault, _)| setting.column != Column::Lag || fault == "delay");
-    let size = match margin {
-        Some((_, Safe::UpTo(safe))) if *safe > 0.0 => (safe / 100.0, safe / (1.0 + TOLERANCE)),
-        Some((_, Safe::From(safe))) => (safe * (1.0 + TOLERANCE), safe * 1.5),
+    for same in answer
+        .margins
+        .chunk_by(|one, next| (&one.fault, one.count, one.safe) == (&next.fault, next.count, next.safe))
+    {
+        flaws.extend(check_margins(setting, same));
+    }
+    flaws
+}
+
+/// Checks the margins of several harms that have the same count and size.
+fn check_margins(setting: &Setting, same: &[Margin]) -> Vec<(Flaw, String)> {
+    let Margin { fault: Some(fault), count, safe, .. } = &same[0] else { return Vec::new() };
+    let judge = |flaw: Flaw| move |harm: Harm| same.iter().any(|it| it.harm == harm).then_some(flaw);
+    let mut flaws = Vec::new();
+    if *count > 1 {
+        flaws.extend(first_flaw(setting, Some((fault, count - 1)), judge(Flaw::WrongCount)));
+    }
+    let size = match safe {
+        // Of the two faults of `lag`, only the delay has the drawn size.
+        _ if setting.column == Column::Lag && fault != "delay" => return flaws,
+        Some(Safe::UpTo(safe)) if *safe > 0.0 => (safe / 100.0, safe / (1.0 + TOLERANCE)),
+        Some(Safe::From(safe)) => (safe * (1.0 + TOLERANCE), safe * 1.5),
         _ => return flaws,
     };
-    flaws.extend(first_flaw(&Setting { size, ..setting.clone() }, |_| Some(Flaw::MarginTooLarge)));
+    let on_safe_side = Setting { size, ..setting.clone() };
+    flaws.extend(first_flaw(&on_safe_side, Some((fault, *count)), judge(Flaw::MarginTooLarge)));
     flaws
 }
 
@@ -45,7 +65,11 @@ fn corners(setting: &Setting) -> Vec<Setting> {
     all.map(corner).into()
 }
 
-fn first_flaw(setting: &Setting, judge: impl Fn(Harm) -> Option<Flaw>) -> Option<(Flaw, String)> {
+fn first_flaw(
+    setting: &Setting,
+    kept: Kept<'_>,
+    judge: impl Fn(Harm) -> Option<Flaw>,
+) -> Option<(Flaw, String)> {
     let corners = corners(setting);
     let scenarios = Vec::from_iter(corners.iter().map(|corner| parse_scenario("plain", &corner.text())));
     let mut steps = 0;
@@ -54,6 +78,12 @@ fn first_flaw(setting: &Setting, judge: impl Fn(Harm) -> Option<Flaw>) -> Option
             break;
         }
         let mut plan = scenario.plan("it", seed);
+        if let Some((kind, count)) = kept {
+            let spare = plan.faults.iter().filter(|it| it.what.word() == kind).count().saturating_sub(count);
+            let (first, mut nth) = (seed as usize / corners.len() % (spare + 1), 0..);
+            plan.faults
+                .retain(|it| it.what.word() != kind || (first..first + count).contains(&nth.next().unwrap()));
+        }
         if corner.column == Column::Crash {
             // The end of a run restarts every server, which would make a late crash shorter than its size.
             plan.length.0 += (corner.size.1 * 1e9) as u64;
@@ -62,11 +92,11 @@ fn first_flaw(setting: &Setting, judge: impl Fn(Harm) -> Option<Flaw>) -> Option
         steps += run.steps;
         let broken = run.judgement.properties.iter().filter(|it| it.verdict.is_violated());
         let offered = broken.map(|it| it.property).filter(|name| scenario.variants[0].offers(name));
-        if let Some(property) = offered.min_by_key(|name| Harm::of_property(name))
-            && let Some(flaw) = judge(Harm::of_property(property))
-        {
+        let flaws = offered.filter_map(|name| Some((judge(Harm::of_property(name))?, name)));
+        if let Some((flaw, property)) = flaws.min() {
             let Setting { size, work, latency, .. } = corner;
-            let values = format!("size {size:.6?}, work {work:.6?} and latency {latency:?}");
+            let values =
+                format!("size {size:.6?}, work {work:.6?} and latency {latency:?}, keeping {kept:?}");
             return Some((flaw, format!("`plain.toml/it@{seed}` breaks `{property}` with {values}")));
         }
     }

@@ -53,6 +53,8 @@ pub struct Setting {
     pub network: Network,
     /// `None` for the default, which has a long tail.
     pub latency: Option<Range>,
+    /// Whether most messages take a tenth of the longest time, as they do in `compare`.
+    pub has_long_tail: bool,
     pub column: Column,
     pub size: Range,
     pub repeats: bool,
@@ -103,6 +105,7 @@ prop_compose! {
             repeats: repeats && column != Column::CrashHolder,
             size: (0.0, 0.0),
             length: 0.0,
+            has_long_tail: false,
         };
         let largest = factor * setting.spare().max(lease / 10.0);
         setting.size = (largest * least, largest);
@@ -146,7 +149,13 @@ impl Setting {
         let [length, patience] = [self.length, self.patience].map(time);
         let mut text =
             format!("format = 3\ntitle = 'Drawn'\nseeds = 3\nlength = {length}\nclients.count = {clients}\n");
-        text.extend(self.latency.map(|latency| format!("network.latency = {}\n", range(latency))));
+        let latency = |(least, most): Range| match self.has_long_tail && least < most {
+            true => {
+                format!("{{ min = {}, mean = {}, max = {} }}", time(least), time(most / 10.0), time(most))
+            }
+            false => range((least, most)),
+        };
+        text.extend(self.latency.map(|it| format!("network.latency = {}\n", latency(it))));
         text += &format!("[workload]\nhold = {}\npatience = {patience}\n", range(self.work));
         text += &format!("obeys-deadline = {obeys_deadline}\n");
         if self.renewal == Renewal::ByHolder {
