@@ -1,74 +1,79 @@
-//! `cargo xtask bench --only leases` measures the grid with short and long leases, beside the program in `FENCEPOST_BASELINE`.
+//! `cargo xtask bench --only leases` measures `compare` with long leases, beside the program in `FENCEPOST_BASELINE`, and
+//! with each shipped lock alone.
 
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::{env, fs, io};
 
-use regex::{Captures, Regex};
-
 use crate::bench_grid::release_program;
 use crate::bench_systems::time_and_memory;
 
 const MAX_MEGABYTES: u64 = 300;
-/// The lease of the shipped grid, in seconds.
-const SHIPPED_LEASE: u64 = 2;
+/// The longest wait for the answer about one lock.
+const MAX_SECONDS: f64 = 20.0;
 
-/// Each lease in seconds, with the share of the baseline's processor time that it may take. `None` measures only memory.
-const LEASES: [(u64, Option<f64>); 3] = [(2, Some(1.0)), (30, Some(0.5)), (600, None)];
+/// The options of `compare`, each with the share of the baseline's processor time that it may take.
+const JOBS: [(&str, f64); 2] = [("--lease 30s --work 20s", 0.6), ("--lease 10m", 0.25)];
+
+struct Cost {
+    seconds: f64,
+    processor_seconds: f64,
+    megabytes: u64,
+}
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
-    let no_baseline = || io::Error::other("set FENCEPOST_BASELINE to a build of 93d2a312");
+    let no_baseline = || io::Error::other("set FENCEPOST_BASELINE to a release build of f9526dda");
     let baseline = fs::canonicalize(env::var_os("FENCEPOST_BASELINE").ok_or_else(no_baseline)?)?;
     let program = release_program(root)?;
     let mut misses = Vec::new();
-    for (lease, share) in LEASES {
-        let folder = tempfile::tempdir()?;
-        write_suite(root, &folder.path().join("scenarios/scaled"), lease)?;
-        let measure = |name: &str, program: &Path| -> io::Result<(f64, u64)> {
-            let (mut command, before) = (Command::new(program), seconds_of_children()?);
-            command.args([
-                "run",
-                "scaled",
-                "--grid",
-                "--ask",
-                "--seeds",
-                if share.is_some() { "30" } else { "2" },
-            ]);
-            let (_, megabytes) = time_and_memory(command.current_dir(&folder).stderr(Stdio::null()))?;
-            let seconds = seconds_of_children()? - before;
-            println!(
-                "lease of {lease:>3} s, {name:<10} {seconds:>7.1} s of processor time {megabytes:>4} MB"
-            );
-            Ok((seconds, megabytes))
-        };
-        let (seconds, megabytes) = measure("this build", &program)?;
-        if let Some(share) = share
-            && seconds > share * measure("baseline", &baseline)?.0
-        {
-            misses.push(format!("a lease of {lease} s may take {share} times the baseline's time"));
+    for (options, share) in JOBS {
+        let cost = compare("this build", &program, options)?;
+        let limit = share * compare("baseline", &baseline, options)?.processor_seconds;
+        if cost.processor_seconds > limit || cost.megabytes > MAX_MEGABYTES {
+            misses.push(format!(
+                "`compare {options}` may take {limit:.0} s of processor time and {MAX_MEGABYTES} MB"
+            ));
         }
-        if megabytes > MAX_MEGABYTES {
-            misses.push(format!("a lease of {lease} s may take {MAX_MEGABYTES} MB"));
+    }
+    let mut names = [listed(&program, "locks")?, listed(&program, "presets")?].concat();
+    names.push("shedlock --lease 30m".to_owned());
+    for name in names {
+        let cost = compare("this build", &program, &name)?;
+        if cost.seconds > MAX_SECONDS || cost.megabytes > MAX_MEGABYTES {
+            misses.push(format!("`compare {name}` may take {MAX_SECONDS} s and {MAX_MEGABYTES} MB"));
         }
     }
     Ok(misses)
 }
 
-/// Writes `four-locks` with this lease, and with every time of its scenarios in proportion.
-fn write_suite(root: &Path, folder: &Path, lease: u64) -> io::Result<()> {
-    fs::create_dir_all(folder)?;
-    let locks = fs::read_to_string(root.join("sims/lock_lists/grid.toml"))?;
-    let locks = locks.replace(&format!("ttl = \"{SHIPPED_LEASE}s\""), &format!("ttl = \"{lease}s\""));
-    let time = Regex::new(r#"(\d+)(m?s")"#).expect("the pattern is valid");
-    let scaled = |found: &Captures<'_>| {
-        format!("{}{}", found[1].parse::<u64>().expect("these are digits") * lease / SHIPPED_LEASE, &found[2])
-    };
-    for file in fs::read_dir(root.join("scenarios/four-locks"))? {
-        let file = file?;
-        let text = fs::read_to_string(file.path())?.replace("lock-list = \"grid\"", "");
-        fs::write(folder.join(file.file_name()), format!("{}\n{locks}", time.replace_all(&text, scaled)))?;
+fn compare(build: &str, program: &Path, arguments: &str) -> io::Result<Cost> {
+    let (folder, before) = (tempfile::tempdir()?, seconds_of_children()?);
+    // Exit code 1 or 2 is an answer too, for example about the lock `none`.
+    let mut command = Command::new("sh");
+    command
+        .args(["-c", r#""$@" || [ $? -le 2 ]"#, "sh"])
+        .arg(program)
+        .arg("compare")
+        .args(arguments.split(' '));
+    let (seconds, megabytes) = time_and_memory(command.current_dir(&folder).stderr(Stdio::null()))?;
+    let processor_seconds = seconds_of_children()? - before;
+    println!(
+        "{arguments:<24}{build:<11}{seconds:>6.1} s, {processor_seconds:>6.1} s of processor time {megabytes:>4} MB"
+    );
+    Ok(Cost { seconds, processor_seconds, megabytes })
+}
+
+/// The names that `fencepost list` prints for this topic.
+fn listed(program: &Path, topic: &str) -> io::Result<Vec<String>> {
+    let output = Command::new(program).args(["list", topic]).output()?;
+    let text = String::from_utf8_lossy(&output.stdout);
+    let rows = text.lines().filter_map(|line| line.strip_prefix("  ")?.split_once("  "));
+    let names = Vec::from_iter(rows.map(|(name, _)| name.to_owned()).filter(|name| !name.is_empty()));
+    if names.is_empty() {
+        Err(io::Error::other(format!("`list {topic}` prints no names")))
+    } else {
+        Ok(names)
     }
-    Ok(())
 }
 
 /// The processor time of all children that have ended: `cutime` and `cstime` of proc(5), which count hundredths.
