@@ -171,7 +171,7 @@ fn a_silent_server_uses_up_the_lease_of_redsync() {
         ignored.file.variant.settings.get("node-timeout").map(SettingValue::to_string).as_deref(),
         Some("5s")
     );
-    assert!(matches!(ignored.row(Hazard::Failover).headroom, Headroom::Short(_)));
+    assert_eq!(ignored.row(Hazard::Failover).headroom, Headroom::None);
     assert!(
         ignored.row(Hazard::Failover).failing_run.is_some() && ignored.text.contains("ContextTimeoutEnabled")
     );

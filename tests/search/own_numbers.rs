@@ -76,8 +76,9 @@ fn the_clean_ups_for_a_silent_server_do_not_pile_up() {
             );
             run_plan(&parse_scenario("silent", &text).plan(lock, 0)).steps
         };
-        // If they piled up, four times as long would take sixteen times the steps.
-        assert!(steps(800) < 5 * steps(200), "{lock}");
+        // Both runs end before TCP gives up the first connect, which would be a step too.
+        let (short, long) = (steps(30), steps(120));
+        assert!(long < 4 * short, "{lock}: {short} and {long} steps");
     }
 }
 

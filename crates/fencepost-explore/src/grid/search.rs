@@ -28,7 +28,7 @@ pub(super) struct HarmLimit {
 
 impl<'r, 'a> RowSearch<'r, 'a> {
     pub fn run(target: &'r SearchTarget<'a>, mut search: Search<'a>) -> Self {
-        let crash = catch_panic(|| search.run(Sizes::Written)).flatten().err();
+        let crash = catch_panic(|| search.run(Sizes::Written)).and_then(|ran| ran).err();
         let mut findings = search.findings().clone();
         findings.runs = search.runs();
         findings.first_crash = crash.clone().map(|message| Crash { seed: 0, message });

@@ -26,8 +26,8 @@ impl Latecomer {
                 .filter(move |(_, (_, tenure, ..))| *tenure == turn.tenure)
                 .map(|(at, (.., access))| (at, access))
         };
-        let writes = accesses(holder).filter(|(_, access)| !matches!(access, Access::Read { .. }));
-        let last_write = writes.last().map_or(holder.released, |(at, _)| at);
+        let last_write = accesses(holder).rfind(|(_, access)| !matches!(access, Access::Read { .. }));
+        let last_write = last_write.map_or(holder.released, |(at, _)| at);
         let has_read = accesses(rival).next().map_or(rival.granted, |(at, _)| at);
         let needs = has_read.since(Instant::START + arrived) + JUST;
         Some(Latecomer { last_write: last_write.since(Instant::START), needs })

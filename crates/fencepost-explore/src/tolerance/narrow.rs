@@ -54,13 +54,14 @@ pub(super) fn limit(
     if failing.is_empty() {
         return Ok(None);
     }
+    let is_rare = survey.is_rare(&failing);
     let mut narrower = Narrower { runner, tenures, survey, question, failing };
     let lead = narrower.with_fewest_faults()?;
     let Some(kind) = narrower.varied_kind(&lead) else { return narrower.limit(&lead, None, None).map(Some) };
     let edge = narrower.edge(lead, kind)?;
     let lead = narrower.trimmed(edge.lead)?;
     let is_needed = narrower.runner.count(&lead, kind) > 0;
-    let safe = (edge.safe != edge.breaks && is_needed).then_some(edge.safe);
+    let safe = (edge.safe != edge.breaks && is_needed && !is_rare).then_some(edge.safe);
     let kind = if is_needed { Some(kind) } else { narrower.varied_kind(&lead) };
     narrower.limit(&lead, kind, safe).map(Some)
 }

@@ -72,6 +72,12 @@ impl Survey {
         Ok(surveyor.survey)
     }
 
+    /// Whether only crowds fail, and less than one in a hundred. Then passing runs say nothing about a size.
+    pub fn is_rare(&self, failing: &[Candidate]) -> bool {
+        let is_crowd = |it: &Candidate| self.crowds.iter().any(|crowd| crowd.key() == it.key());
+        failing.len() * 100 < self.crowds.len() && failing.iter().all(is_crowd)
+    }
+
     pub fn with_failing_of(&self, other: &Survey) -> Survey {
         Survey { failing: [&self.failing[..], &other.failing].concat(), ..self.clone() }
     }
