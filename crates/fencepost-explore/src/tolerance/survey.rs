@@ -20,7 +20,7 @@ const MOST_FAULTS: usize = 5;
 const LEADS: usize = 3;
 /// The number of runs with all of the scenario's clients. It grows with their number, because luck does.
 const CROWDS: RangeInclusive<u64> = 6..=48;
-/// Their number if luck decides: when they break what no aimed fault does, when all clients share an outage, or when a
+/// Their number if luck decides: when they break what no aimed fault does, when an outage is the worst harm, or when a
 /// replica takes over. Then the timers of all machines race each other.
 const LUCKY_CROWDS: u64 = 240;
 /// The number of candidates in each round for real programs, whose runs take seconds.
@@ -356,7 +356,9 @@ impl Surveyor<'_, '_> {
         self.judge(seeds.iter().map(own).collect())?;
         self.add_crowds(count.clamp(*CROWDS.start(), *CROWDS.end()))?;
         let broken = self.broken_properties();
-        let needs_crowd = broken != aimed || broken.contains(property_name::KEEPS_SERVING);
+        let is_outage_worst = broken.contains(property_name::KEEPS_SERVING)
+            && broken.iter().all(|property| Harm::of_property(property) >= Harm::Progress);
+        let needs_crowd = broken != aimed || is_outage_worst;
         if (needs_crowd || self.runner.has_promotion) && !is_real {
             // If no fault can be aimed, these runs are the whole search.
             let rounds = if self.runner.faults.groups.is_empty() { 3 } else { 1 };
