@@ -16,7 +16,7 @@ use answer::{Answer, Flaw};
 use fencepost_sweep::{Harm, each_in_parallel, threads};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
-use setting::{Setting, settings};
+use setting::{Column, Setting, settings};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Check = fn(&Setting, &Answer) -> Vec<(Flaw, String)>;
@@ -73,6 +73,18 @@ fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
     audit(1, crate::support::seeds(100, 400), is_wanted, |it| flaws(it, &[arithmetic::check]));
 }
 
+/// A holder may have a bare majority, so that one fault does what seems to need several.
+#[test]
+fn the_count_is_right_for_repeated_faults_of_redlock() {
+    let is_wanted = |it: &Setting| {
+        it.lock == "redlock"
+            && matches!(it.column, Column::Crash | Column::SkewServer)
+            && it.repeats
+            && it.lease <= 10.0
+    };
+    audit(1, 1_000, is_wanted, |it| flaws(it, &[plain_runs::check]));
+}
+
 /// Each of these failures is so rare that plain runs take long to show it.
 #[test]
 fn the_search_finds_failures_that_need_exact_times() {
@@ -88,7 +100,7 @@ fn the_search_finds_failures_that_need_exact_times() {
 #[test]
 #[ignore = "needs --long"]
 fn the_grid_is_right_for_a_thousand_drawn_settings() {
-    audit(2, 1_000, |_| true, |it| flaws(it, &CHECKS));
+    audit(7, 1_000, |_| true, |it| flaws(it, &CHECKS));
 }
 
 #[test]
