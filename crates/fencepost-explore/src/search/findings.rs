@@ -1,9 +1,9 @@
 //! The results of a search so far.
 
+use super::FailingRun;
 use super::SearchTarget;
 use crate::ViolationSignature;
 use crate::signature::severity_rank;
-use crate::tolerance::FailingRun;
 use fencepost_model::{Instant, Plan, Roster, Span, UnclearReason, Verdict, Violation};
 use fencepost_sim::{BranchResult, RunResult};
 use fencepost_sweep::{Crash, StandingKind};

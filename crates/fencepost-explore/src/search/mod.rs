@@ -5,6 +5,7 @@
 //! number of threads. A search is *exhausted* only if every plan of the strategy was run.
 
 mod deviation_limits;
+mod failing_run;
 mod findings;
 mod identity;
 mod menu;
@@ -16,6 +17,7 @@ mod strategy;
 mod systematic;
 mod target;
 
+pub use failing_run::FailingRun;
 pub use findings::{FoundViolation, SearchFindings};
 pub use menu::Deviation;
 pub(crate) use named_places::named;

@@ -26,10 +26,11 @@ mod survey;
 mod tenures;
 mod trial;
 
+pub use crate::search::FailingRun;
 pub use narrow::{Precision, amount};
 pub(crate) use stage::remove_clients;
 pub use starts::{PlaceSample, first_holder, placements};
-pub use trial::{Broken, FailingRun, broken_in};
+pub use trial::{Broken, broken_in};
 
 use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};

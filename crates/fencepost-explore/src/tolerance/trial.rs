@@ -2,21 +2,12 @@
 
 use super::faults::{duration, origin};
 use super::stage::Stage;
-use crate::search::{SearchRun, SearchTarget};
-use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, Roster, Span, Violation, property_name};
+use crate::search::{FailingRun, SearchRun, SearchTarget};
+use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, Span, Violation, property_name};
 use fencepost_sim::{FaultOutcome, RunResult};
 use fencepost_sweep::store::is_safety;
 use std::collections::BTreeMap;
 use std::sync::Arc;
-
-/// A plan that violates a property, with the violation that it shows.
-#[derive(Clone, Debug)]
-pub struct FailingRun {
-    pub plan: Arc<Plan>,
-    pub violation: Violation,
-    /// Maps the numeric ids in `violation` to the names of owners, processes and locks.
-    pub roster: Arc<Roster>,
-}
 
 /// The properties that broke at one value, each with the first run that broke it.
 pub type Broken = BTreeMap<&'static str, FailingRun>;
