@@ -82,7 +82,7 @@ fn the_count_is_right_for_repeated_faults_of_redlock() {
             && it.repeats
             && it.lease <= 10.0
     };
-    audit(1, 1_000, is_wanted, |it| flaws(it, &[plain_runs::check]));
+    audit(3, 1_000, is_wanted, |it| flaws(it, &[plain_runs::check]));
 }
 
 /// Each of these failures is so rare that plain runs take long to show it.
