@@ -140,7 +140,7 @@ fn distinct(events: impl Iterator<Item = (u64, Instant)>) -> Vec<(u64, Instant)>
     numbered.collect()
 }
 
-/// What an event has in common with its repetitions, whoever causes them.
+/// The kind of an event, as a digest. It is equal for all repetitions of the event, by any client or server.
 fn kind_of(event: &EventKind) -> u64 {
     let source = discriminant(event);
     match event {

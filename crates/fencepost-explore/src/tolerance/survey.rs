@@ -135,7 +135,7 @@ impl Surveyor<'_, '_> {
     /// An end is tried once for each set of effects, unless `is_thorough`.
     fn watch_and_end(&mut self, mut watched: Vec<Candidate>, is_thorough: bool) -> Result<(), String> {
         watched = self.affordable(watched);
-        // What follows a short crash cannot be told from what follows a long one.
+        // Record the shortest crash too, because a quick restart causes events that a long crash never shows.
         let short = Vec::from_iter(watched.iter().filter_map(|it| self.with_shortest_crash(it)));
         watched.extend(self.affordable(short));
         self.runner.run(&watched, Purpose::Watch)?;

@@ -5,7 +5,7 @@ use fencepost_model::{Instant, Span};
 /// The timer starts with the oldest message that is not acknowledged. All later messages wait for that one.
 #[derive(Clone, Copy, Debug, Hash)]
 pub(crate) struct SendTimer {
-    /// When the oldest unacknowledged message was first sent.
+    /// The time at which the oldest unacknowledged message was first sent.
     pub started: Instant,
     /// The time of the attempt that gets through; `NEVER` while a partition blocks the messages or their
     /// acknowledgements.
