@@ -69,6 +69,7 @@ pub fn company(setting: &Setting) -> Vec<(Flaw, String)> {
         Vec::from_iter(of_lock.map(cell))
     };
     let (alone, together) = (row("compare FILE --jobs 1"), row("compare shedlock FILE --jobs 1"));
+    assert!(!alone.is_empty(), "two missing rows would be equal too");
     Vec::from_iter(
         (alone != together).then(|| (Flaw::DependsOnCompany, format!("{alone:?}, but {together:?}"))),
     )
