@@ -12,7 +12,7 @@
 //! | `starts.rs` | the moments at which a fault begins |
 //! | `ends.rs` | the moments at which it ends |
 //! | `candidate.rs`, `trial.rs` | one run with faults, and what it shows |
-//! | `survey.rs` | the list of candidates |
+//! | `survey/` | the list of candidates |
 //! | `narrow.rs` | the fewest faults, and the size from which they do harm |
 
 mod candidate;
