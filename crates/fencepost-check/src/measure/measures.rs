@@ -36,6 +36,9 @@ pub struct Measures {
     /// Contention metrics. They are aggregated across runs, but not serialised.
     #[serde(skip)]
     pub contention: super::ContentionMetrics,
+    /// Unlike the other measurements, these include the final fault-free period. They are not serialised.
+    #[serde(skip)]
+    pub overruns: super::Overruns,
 }
 
 /// An acquire that was granted. Stored as `[at, took, owner, under fault]`, because there are many.

@@ -59,6 +59,7 @@ impl Meter {
     /// Processes an event after it was applied to `state`. Measuring stops when the final fault-free period
     /// begins.
     pub fn observe(&mut self, event: &Event, state: &LockState) {
+        self.measures.overruns.note(event, state);
         if state.calm_tail_start().is_some() {
             return;
         }

@@ -11,6 +11,7 @@ mod measures;
 mod meter;
 mod monitored;
 mod overlaps;
+mod overruns;
 mod recoveries;
 mod shares;
 #[cfg(test)]
@@ -23,3 +24,4 @@ pub use histogram::Histogram;
 pub use measures::{Death, GrantTaken, Measures, Recovery, TimeShares, Victim, Window};
 pub(crate) use meter::Meter;
 pub use monitored::MonitoredLock;
+pub use overruns::{Overrun, Overruns};

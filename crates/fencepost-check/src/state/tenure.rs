@@ -44,6 +44,8 @@ pub struct Tenure {
     pub kept_since: Option<Instant>,
     /// Whether a quorum of nodes stores the lock for this tenure.
     pub(crate) presence: Presence,
+    /// When a quorum of nodes stopped storing it; `None` while one does.
+    pub(crate) vanished: Option<Instant>,
     pub belief: Belief,
     /// The number of the tenure's operations that were sent after its deadline.
     pub(crate) sent_late: u32,

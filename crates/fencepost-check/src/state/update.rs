@@ -352,6 +352,7 @@ impl LockState {
         let (kept_since, was_present) = (tenure.kept_since, tenure.presence.is_there());
         tenure.kept_since = is_kept.then(|| kept_since.unwrap_or(now));
         tenure.presence.set(is_present, event);
+        tenure.vanished = if is_present { None } else { tenure.vanished.or(was_present.then_some(now)) };
         if is_kept != kept_since.is_some() {
             set(&mut self.lock_mut(lock).kept, id, is_kept);
             self.changes.kept = Some((id, Boundary::to(is_kept), kept_since.unwrap_or(now)));
