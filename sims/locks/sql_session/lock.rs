@@ -200,7 +200,7 @@ impl Lock for SessionLock {
             if held.is_some() || env.mono() + self.settings.reconnect_pause >= ask.wait_until {
                 return Acquired::Refused(Refusal::TimedOut);
             }
-            env.sleep(self.settings.reconnect_pause).await;
+            env.sleep_until_retry(env.mono() + self.settings.reconnect_pause).await;
         }
     }
 
