@@ -12,28 +12,35 @@ pub(crate) const OTHER_HARMS: &str = "What else can go wrong?";
 
 const NO_FAULT: &str = "without a fault";
 
+/// The heading of a line, and the sentence that ends it.
+#[derive(Clone, Copy, PartialEq)]
+struct Label {
+    name: &'static str,
+    explanation: &'static str,
+}
+
 /// One line for each harm, with the locks that have it and their margins.
 pub(crate) fn other_harms(grid: &ShortGrid<'_>) -> Vec<(&'static str, String)> {
-    let mut all: Vec<(Harm, &'static str, &str, String)> = Vec::new();
+    let mut all: Vec<(Harm, Label, &str, String)> = Vec::new();
     for (row, lock) in grid.locks.iter().enumerate() {
         for (family, cells) in &grid.columns {
             let shown = cells[row].others.iter().filter(|other| is_shown(lock, &cells[row], other));
-            all.extend(shown.map(|other| (other.harm, name(other), &*lock.name, cause(*family, other))));
+            all.extend(shown.map(|other| (other.harm, label(other), &*lock.name, cause(*family, other))));
         }
     }
     all.sort_by_key(|(harm, ..)| *harm);
-    let line = |name: &'static str| {
+    let line = |label: Label| {
         let causes_of = |lock: &str| {
-            let causes = distinct(all.iter().filter(|it| (it.1, it.2) == (name, lock)).map(|it| &*it.3));
+            let causes = distinct(all.iter().filter(|it| (it.1, it.2) == (label, lock)).map(|it| &*it.3));
             if causes.contains(&NO_FAULT) { NO_FAULT.to_owned() } else { list(causes) }
         };
-        let locks = distinct(all.iter().filter(|it| it.1 == name).map(|it| it.2));
+        let locks = distinct(all.iter().filter(|it| it.1 == label).map(|it| it.2));
         let clause = |causes: String| {
             let same = Vec::from_iter(locks.iter().copied().filter(|lock| causes_of(lock) == causes));
             format!("{}: {causes}", without_twins(&same))
         };
         let clauses = distinct(locks.iter().map(|lock| causes_of(lock))).into_iter().map(clause);
-        (name, Vec::from_iter(clauses).join("; ") + explanation(name))
+        (label.name, Vec::from_iter(clauses).join("; ") + label.explanation)
     };
     distinct(all.iter().map(|it| it.1)).into_iter().map(line).collect()
 }
@@ -55,24 +62,17 @@ fn begins_sooner(other: &OtherHarm<'_>, cell: &ShortCell<'_>) -> bool {
     own.rank() < of_data.rank() && !is_close
 }
 
-fn name(other: &OtherHarm<'_>) -> &'static str {
-    match other.harm {
-        Harm::Fencing => "refused holders",
+fn label(other: &OtherHarm<'_>) -> Label {
+    let (name, explanation) = match other.harm {
+        Harm::Fencing => ("refused holders", ". Tokens go back, so the database refuses new holders"),
         Harm::Exclusion if other.margin.is_some_and(|(it, _)| it.property == EXCLUSIVE_GRANT) => {
-            "granted twice"
+            ("granted twice", ". The first lease still runs, but its holder may be done")
         }
-        Harm::Exclusion => "two holders",
-        Harm::Progress => "stalls",
-        _ => "wrong replies",
-    }
-}
-
-fn explanation(name: &str) -> &'static str {
-    match name {
-        "refused holders" => ". Tokens go back, so the database refuses new holders",
-        "granted twice" => ". The first lease still runs, but its holder may be done",
-        _ => "",
-    }
+        Harm::Exclusion => ("two holders", ""),
+        Harm::Progress => ("stalls", ""),
+        _ => ("wrong replies", ""),
+    };
+    Label { name, explanation }
 }
 
 fn cause(family: FaultFamily, other: &OtherHarm<'_>) -> String {
