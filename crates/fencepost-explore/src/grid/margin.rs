@@ -1,8 +1,8 @@
 //! Converts the search's answer for a cell to its stored form.
 
 use crate::search::{FoundViolation, SearchTarget};
-use crate::tolerance::Limit;
-use fencepost_model::{FaultKind, Plan, SettingValue, Standing, Verdict};
+use crate::tolerance::{Limit, noise};
+use fencepost_model::{Plan, SettingValue, Standing, Verdict};
 use fencepost_sweep::store::StoredMargin;
 use std::sync::Arc;
 
@@ -12,9 +12,7 @@ pub(super) fn stored_margin(
     limit: &Limit,
     found: &FoundViolation,
 ) -> StoredMargin {
-    // Below one round trip, the luck of single messages decides, and not the size.
-    let round_trip = 2 * target.plan(0).network.latency.max().0;
-    let noise = if limit.kind == Some(FaultKind::Drift) { 0 } else { round_trip };
+    let noise = limit.kind.map_or(0, |kind| noise(&target.plan(0), kind));
     let mut margin = StoredMargin::default();
     margin.fault = limit.kind.map(|kind| kind.word().to_owned());
     margin.safe = limit.safe.filter(|safe| *safe > noise || Some(*safe) > limit.breaks);

@@ -3,7 +3,7 @@
 use super::search::{HarmLimit, RowSearch};
 use super::{Harm, Story};
 use crate::search::{FoundViolation, SearchTarget};
-use crate::tolerance::{SEEDS, Search};
+use crate::tolerance::{SEEDS, Search, TwinRuns, are_twins};
 use fencepost_model::Plan;
 use fencepost_model::partition::row_digest;
 use fencepost_scenario::{Scenario, Variant};
@@ -61,21 +61,51 @@ pub fn search_rows(
     let swept = store.map(|store| StoredSweep::open(&store.dir)?.count_runs_with(&mut note)).transpose()?;
     let threads = options.monitor.map_or(options.threads, |monitor| monitor.threads(options.threads));
     let done = AtomicU64::new(0);
-    let searches = each_in_parallel(&rows, threads, |(row, (chosen, variant))| {
+    let search_row = |(row, (chosen, variant)): &Row<'_>, from_twin: TwinRuns, has_twin: bool| {
         let target = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, options.runtime)?;
         let target = target.watched_by(options.monitor);
         let mut engine = Search::of_scenario(&target, stop);
+        engine.reuse(from_twin);
+        if has_twin && catalogue.is_shipped(variant.descriptor.name) {
+            engine.keep_for_twin();
+        }
         passed.get(row).into_iter().for_each(|passed| engine.skip_seeds(passed));
         let mut search = RowSearch::run(&target, engine);
         let is_whole = !stop.is_raised();
         let failed = |harm| swept.iter().flat_map(move |it| first_seed_with(harm, &it.rows[*row]));
         let limits = Vec::from_iter(Harm::all().filter_map(|harm| search.limit(harm, failed(harm))));
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
-        let Some(store) = store.filter(|_| is_whole) else { return Ok(None) };
-        stored(catalogue, (&search, &limits), &target, &chosen.called, store).map(Some)
+        let store_in = |store| stored(catalogue, (&search, &limits), &target, &chosen.called, store);
+        let stored = store.filter(|_| is_whole).map(store_in).transpose()?;
+        Ok::<_, Refused>((stored.map(|it| (*row, it)), search.search.into_twin_runs()))
+    };
+    let pairs = each_in_parallel(&with_twins(&rows), threads, |(row, plain_twin)| {
+        let (first, runs) = search_row(row, TwinRuns::default(), plain_twin.is_some())?;
+        let second = plain_twin.map(|twin| search_row(twin, runs, false)).transpose()?;
+        Ok([first, second.and_then(|(stored, _)| stored)])
     });
-    let searches = searches.into_iter().filter_map(Result::transpose).collect::<Result<_, Refused>>()?;
+    let pairs: Vec<_> = pairs.into_iter().collect::<Result<_, Refused>>()?;
+    let by_row: BTreeMap<usize, StoredSearch> = pairs.into_iter().flatten().flatten().collect();
+    let searches = by_row.into_values().collect();
     store.map_or(Ok(()), |store| store.store_searches(searches))
+}
+
+/// A scenario variant with its number in the selection.
+type Row<'a> = (usize, (&'a SelectedScenario, &'a Variant));
+
+/// Each row once. A fenced row is paired with its plain twin, which reuses its runs.
+fn with_twins<'r, 'a>(rows: &'r [Row<'a>]) -> Vec<(&'r Row<'a>, Option<&'r Row<'a>>)> {
+    let mut paired = BTreeSet::new();
+    let mut all = Vec::new();
+    for same_scenario in rows.chunk_by(|(_, (one, _)), (_, (next, _))| std::ptr::eq(*one, *next)) {
+        for row @ (_, (chosen, fenced)) in same_scenario {
+            let mut twins =
+                same_scenario.iter().filter(|(_, (_, plain))| are_twins(&chosen.scenario, fenced, plain));
+            all.push((row, twins.find(|(number, _)| paired.insert(*number))));
+        }
+    }
+    all.retain(|((number, _), _)| !paired.contains(number));
+    all
 }
 
 /// The first random run with this harm, if it lies beyond those that the search looks at by itself.

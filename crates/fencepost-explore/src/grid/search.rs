@@ -3,7 +3,7 @@
 use super::margin::stored_margin;
 use super::{Harm, severity};
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
-use crate::tolerance::{Precision, Question, Search, Sizes, broken_in, remove_clients};
+use crate::tolerance::{Answer, Precision, Question, Search, Sizes, broken_in, remove_clients};
 use fencepost_model::Plan;
 use fencepost_sweep::store::StoredMargin;
 use fencepost_sweep::{Crash, StandingKind, catch_panic};
@@ -12,7 +12,7 @@ use std::sync::Arc;
 /// The result of searching one scenario variant with the sizes that its file gives.
 pub(super) struct RowSearch<'r, 'a> {
     target: &'r SearchTarget<'a>,
-    search: Search<'a>,
+    pub search: Search<'a>,
     pub findings: SearchFindings,
     /// The reason why the search cannot vouch for what it did not find; `None` if it can.
     pub doubt: Option<String>,
@@ -31,10 +31,10 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         let crash = catch_panic(|| search.run(Sizes::Written)).and_then(|ran| ran).err();
         let mut findings = search.findings().clone();
         findings.runs = search.runs();
-        findings.first_crash = crash.clone().map(|message| Crash { seed: 0, message });
-        let doubt =
-            crash.map(|message| format!("a bug in fencepost: {message}")).or_else(|| search.doubt(&|_| true));
-        RowSearch { target, search, findings, doubt }
+        let doubt = search.doubt(&|_| true);
+        let mut row = RowSearch { target, search, findings, doubt };
+        crash.into_iter().for_each(|message| row.note_crash(message));
+        row
     }
 
     /// The violations from worst to mildest.
@@ -58,7 +58,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
             seeks_upper_limit: true,
         };
         let runs = self.search.runs();
-        let mut answer = self.search.answer(question).ok()?;
+        let mut answer = self.answer(question)?;
         if answer.limit.is_none() {
             let does_harm = |seed: &u64| {
                 let plan = Arc::new(self.target.plan(*seed));
@@ -67,7 +67,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
             };
             let seed = seeds.into_iter().find(does_harm)?;
             self.search.add_seed(seed);
-            answer = self.search.answer(question).ok()?;
+            answer = self.answer(question)?;
         }
         let limit = answer.limit?;
         let found = trimmed(self.target, &FoundViolation::of(limit.property, limit.run.clone()));
@@ -75,6 +75,16 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         margin.runs = self.search.runs() - runs;
         let is_vouched_for = margin.safe.is_none() || answer.doubt.is_none();
         Some(HarmLimit { margin: is_vouched_for.then_some(margin), found })
+    }
+
+    /// `None` if fencepost itself has panicked, which makes the cell unclear.
+    fn answer(&mut self, question: Question<'_>) -> Option<Answer> {
+        self.search.answer(question).map_err(|message| self.note_crash(message)).ok()
+    }
+
+    fn note_crash(&mut self, message: String) {
+        self.doubt = Some(format!("a bug in fencepost: {message}"));
+        self.findings.first_crash = Some(Crash { seed: 0, message });
     }
 
     /// The run that tells the story of a harm. It is the one at the margin, unless another breaks a promise of the lock.

@@ -188,13 +188,18 @@ impl<'a> SearchTarget<'a> {
     }
 
     /// Runs a plan whose workload may have been edited, and measures who got the lock when.
-    pub(crate) fn for_search(&self, plan: &Arc<Plan>, how: SearchRun) -> Result<RunResult, String> {
+    pub(crate) fn for_search(
+        &self,
+        buffers: &mut RunBuffers,
+        plan: &Arc<Plan>,
+        how: SearchRun,
+    ) -> Result<RunResult, String> {
         let SearchRun { early_tail, is_outlined } = how;
         let places = if is_outlined { FaultPlaceListing::Listed } else { FaultPlaceListing::Off };
         let options = RunOptions { measure: true, compare: false, early_tail, places, ..self.options(false) };
         self.monitored(plan, || {
             let topology = if is_outlined { self.topology(plan).outlined() } else { self.topology(plan) };
-            self.run_here(&topology, &mut RunBuffers::default(), plan, options)
+            self.run_here(&topology, buffers, plan, options)
         })
     }
 

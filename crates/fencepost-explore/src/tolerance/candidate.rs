@@ -6,16 +6,20 @@ use super::faults::{Faults, origin, resize, size_of};
 use super::latecomer::Latecomer;
 use super::stage::{Cast, Stage};
 use super::starts::Step;
-use super::trial::{self, Broken, Trial, broken_in};
+use super::tenures::{Recipe, Tenure};
+use super::trial::{self, Broken, Rig, Trial, broken_in};
+use super::twin::TwinRuns;
 use crate::axis::{Axis, lost_in_a_row};
 use crate::search::{SearchFindings, SearchTarget};
+use fencepost_check::measure::Overrun;
 use fencepost_model::{
-    EndOfRun, EventKind, FaultKind, Instant, Plan, PlannedFault, Span, StoreEvent, Verdict,
+    EndOfRun, FaultKind, Instant, Placement, Plan, PlannedFault, Span, Verdict, property_name,
 };
 use fencepost_scenario::ClaimLimits;
-use fencepost_sim::{FaultOutcome, OUTLINE_LIMIT, RunResult};
+use fencepost_sim::{FaultOutcome, RunBuffers, RunResult};
 use fencepost_sweep::{Harm, StopFlag, each_in_parallel};
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// The number of plans whose results are in memory at once. It does not depend on the threads, so that the counts do not.
@@ -24,8 +28,10 @@ pub(super) const BATCH: usize = 8;
 /// Everything about a run but its faults.
 pub(super) struct World {
     pub plan: Plan,
-    cast: Cast,
-    latecomer: Option<Latecomer>,
+    pub cast: Cast,
+    pub latecomer: Option<Latecomer>,
+    /// The recipe from which it was drawn; `None` for a crowd.
+    pub recipe: Option<Recipe>,
     id: u64,
     /// Whether it is one of the scenario's own runs.
     pub is_seed: bool,
@@ -53,6 +59,10 @@ pub(super) struct Outcome {
     /// Whether a lease ran out, a leader changed, or a call failed.
     pub is_disturbed: bool,
     pub longest_outage: Span,
+    /// The longest time by which a holder's belief outlasted its lock.
+    pub belief_overrun: Span,
+    /// The same for an accepted write.
+    pub write_overrun: Span,
     /// For each fault, what followed it. Empty unless the run was watched.
     pub courses: Vec<Option<Course>>,
 }
@@ -76,6 +86,7 @@ impl World {
             plan,
             cast: Cast::AsWritten,
             latecomer: None,
+            recipe: None,
             is_seed: true,
         }
     }
@@ -100,6 +111,21 @@ impl Candidate {
         (self.world.id, digest(&self.faults))
     }
 
+    /// The candidate with its last fault so many nanoseconds later. `None` if that fault has no time to move.
+    pub fn shifted(&self, by: i64) -> Option<Candidate> {
+        let mut faults = self.faults.clone();
+        let place = &mut faults.last_mut()?.place;
+        let time = match place {
+            Placement::At(time) => *time,
+            Placement::AtPoint(_) => self.began?.since(Instant::START),
+            _ => return None,
+        };
+        let time = Span(time.0.checked_add_signed(by)?);
+        *place = Placement::At(time);
+        let began = self.began.and(Some(Instant::START + time));
+        Some(Candidate { began, ..self.with_faults(faults) })
+    }
+
     pub fn with_faults(&self, faults: Vec<PlannedFault>) -> Candidate {
         Candidate { world: self.world.clone(), faults, aim: self.aim.clone(), began: self.began }
     }
@@ -113,6 +139,16 @@ impl Outcome {
     pub fn does(&self, harm: Wanted<'_>) -> bool {
         self.broken.keys().any(|property| harm(property))
     }
+
+    /// The time in which a rival could have done this harm, if it had been quick enough.
+    pub fn overrun(&self, harm: Wanted<'_>) -> Span {
+        let all = [
+            (property_name::EXCLUSIVE_BELIEF, self.belief_overrun),
+            (property_name::EXCLUSIVE_EFFECT, self.write_overrun),
+            (property_name::NO_LOST_UPDATE, self.write_overrun),
+        ];
+        all.into_iter().filter(|(property, _)| harm(property)).map(|(_, it)| it).max().unwrap_or_default()
+    }
 }
 
 pub(super) struct Runner<'a> {
@@ -125,6 +161,13 @@ pub(super) struct Runner<'a> {
     outcomes: BTreeMap<(u64, u64), Outcome>,
     pub findings: SearchFindings,
     pub runs: u64,
+    pub steps: u64,
+    buffers: RunBuffers,
+    /// `None` unless a plain twin of this lock is searched next.
+    pub for_twin: Option<TwinRuns>,
+    pub from_twin: TwinRuns,
+    /// The tenures that were recorded for near misses, by their recipes and numbers.
+    pub further_tenures: BTreeMap<(Recipe, u64), Rc<Tenure>>,
     /// The properties that some run could not judge.
     unjudged: BTreeSet<&'static str>,
     /// The faults of the file after which a rival was still there. The empty name stands for any run with a rival.
@@ -135,6 +178,8 @@ pub(super) struct Runner<'a> {
     pub has_failover: bool,
     /// Whether that was a replica, which may lack data, in any watched run.
     pub has_promotion: bool,
+    /// Whether a holder was told in any run that it had lost the lock, or a session ended in any watched run.
+    pub has_lost_lock: bool,
 }
 
 impl<'a> Runner<'a> {
@@ -151,12 +196,18 @@ impl<'a> Runner<'a> {
             outcomes: BTreeMap::new(),
             findings: SearchFindings::default(),
             runs: 0,
+            steps: 0,
+            buffers: RunBuffers::default(),
+            for_twin: None,
+            from_twin: TwinRuns::default(),
+            further_tenures: BTreeMap::new(),
             unjudged: BTreeSet::new(),
             contested: BTreeSet::new(),
             is_out_of_budget: false,
             has_unrepeatable_run: false,
             has_failover: false,
             has_promotion: false,
+            has_lost_lock: false,
         }
     }
 
@@ -171,10 +222,11 @@ impl<'a> Runner<'a> {
         plan.format = self.stage.written.format;
         plan.workload.skips_idle = !self.target.variant.kind.is_real();
         World {
-            id: digest((plan.case.seed, &plan.workload, &plan.network)),
+            id: digest((plan.key, plan.case.seed, &plan.workload, &plan.network)),
             plan,
             cast,
             latecomer: None,
+            recipe: None,
             is_seed: false,
         }
     }
@@ -208,32 +260,36 @@ impl<'a> Runner<'a> {
         candidate.with_faults(faults)
     }
 
-    fn plan(&self, Candidate { world, faults, began, .. }: &Candidate) -> Plan {
-        let mut plan = Plan { faults: faults.clone(), ..world.plan.clone() };
-        if let Some(latecomer) = world.latecomer {
-            plan.workload.last_arrives = Some(latecomer.arrival(&plan, *began));
-        }
-        self.stage.set_length(&mut plan, world.cast);
-        self.within.iter().for_each(|limits| limits.apply_to(&mut plan));
-        plan
-    }
-
     /// Runs a candidate, and returns the run with its outline.
     pub fn record(&mut self, candidate: &Candidate) -> Result<RunResult, String> {
-        let trial = self.trial(candidate, Purpose::Watch)?;
-        let run = trial[0].1.clone();
+        let (target, stage, faults, within) = (&self.target, &self.stage, &self.faults, self.within.as_ref());
+        let runs = Rig { target, stage, faults, within, buffers: &mut self.buffers }.runs(candidate, true)?;
+        let run = runs[0].1.clone();
+        let trial = Trial::of(candidate, runs, true);
         let outcome = self.note(candidate, trial, Purpose::Watch);
         self.outcomes.insert(candidate.key(), outcome);
         Ok(run)
     }
 
-    fn trial(&self, candidate: &Candidate, purpose: Purpose) -> Result<Trial, String> {
-        let Runner { target, stage, faults, .. } = self;
-        let (plan, is_watched) = (self.plan(candidate), purpose == Purpose::Watch);
-        match candidate.world.cast {
-            Cast::Duel { .. } => trial::duel(target, stage, plan, is_watched, |name| faults.can_move(name)),
-            Cast::Crowd { .. } | Cast::AsWritten => trial::whole(target, stage, plan, is_watched),
+    fn trials(&mut self, batch: &[&Candidate], purpose: Purpose) -> Vec<Result<Trial, String>> {
+        let (target, stage, faults, within) = (&self.target, &self.stage, &self.faults, self.within.as_ref());
+        let is_watched = purpose == Purpose::Watch;
+        let trial = |candidate: &Candidate, buffers: &mut RunBuffers| {
+            let runs = Rig { target, stage, faults, within, buffers }.runs(candidate, is_watched)?;
+            Ok(Trial::of(candidate, runs, is_watched))
+        };
+        if self.threads.min(batch.len()) > 1 {
+            return each_in_parallel(batch, self.threads, |it| trial(it, &mut RunBuffers::default()));
         }
+        let shared_or_new = |candidate: &&Candidate| {
+            if let Some(shared) = self.from_twin.take(candidate, is_watched) {
+                return Ok(shared);
+            }
+            let new = trial(candidate, &mut self.buffers)?;
+            self.for_twin.iter_mut().for_each(|runs| runs.keep(candidate, is_watched, &new));
+            Ok(new)
+        };
+        batch.iter().map(shared_or_new).collect()
     }
 
     /// `None` if the candidate has not run.
@@ -259,11 +315,7 @@ impl<'a> Runner<'a> {
             if self.is_over() {
                 break;
             }
-            let run = |candidate: &&Candidate| self.trial(candidate, purpose);
-            let trials: Vec<Result<Trial, String>> = match self.threads.min(batch.len()) {
-                ..=1 => batch.iter().map(run).collect(),
-                threads => each_in_parallel(batch, threads, run),
-            };
+            let trials = self.trials(batch, purpose);
             for (candidate, trial) in batch.iter().zip(trials).take_while(|_| !self.stop.is_raised()) {
                 let outcome = self.note(candidate, trial?, purpose);
                 self.outcomes.insert(candidate.key(), outcome);
@@ -277,34 +329,35 @@ impl<'a> Runner<'a> {
             broken: Broken::new(),
             is_disturbed: false,
             longest_outage: Span::ZERO,
-            courses: Vec::new(),
+            belief_overrun: Span::ZERO,
+            write_overrun: Span::ZERO,
+            courses: trial.courses,
         };
-        if let Some((plan, run)) = trial.first().filter(|_| purpose == Purpose::Watch) {
-            let course = |fault: &PlannedFault| {
-                let index = plan.faults.iter().position(|it| it.name == fault.name)?;
-                let FaultOutcome::Fired { at, .. } = run.fault_outcomes.get(index)? else { return None };
-                Some(Course::of(plan, run, *at))
-            };
-            outcome.courses = candidate.faults.iter().map(course).collect();
-        }
-        for (plan, run) in trial {
+        self.has_promotion |= trial.has_promotion;
+        self.has_lost_lock |= trial.has_ended_session;
+        self.is_out_of_budget |= trial.is_outline_full;
+        for (plan, run) in trial.runs {
             for (property, failing) in broken_in(&self.target, &plan, &run) {
                 outcome.broken.entry(property).or_insert(failing);
             }
             outcome.is_disturbed |= trial::is_disturbed(&run);
             outcome.longest_outage = outcome.longest_outage.max(run.judgement.longest_outage);
+            let overruns = run.measures.as_ref().map(|it| it.overruns).unwrap_or_default();
+            let length = |overrun: Option<Overrun>| overrun.map_or(Span::ZERO, |it| it.length);
+            outcome.belief_overrun = outcome.belief_overrun.max(length(overruns.belief));
+            outcome.write_overrun = outcome.write_overrun.max(length(overruns.write));
             // The scenario's own runs are not the search's, and are left out if their results are known.
             if candidate.world.is_seed {
                 continue;
             }
             self.runs += 1;
+            self.steps += run.steps;
             self.has_failover |= run.judgement.seen.iter().any(|event| event == "failover");
-            self.has_promotion |=
-                run.history.iter().any(|it| matches!(it.kind, EventKind::Store(StoreEvent::Promoted { .. })));
+            self.has_lost_lock |= run.judgement.seen.iter().any(|event| event == "loss-notice");
             let unclear =
                 run.judgement.properties.iter().filter(|it| matches!(it.verdict, Verdict::Unclear(_)));
             self.unjudged.extend(unclear.map(|report| report.property));
-            self.is_out_of_budget |= run.end == EndOfRun::OutOfBudget || is_outline_full(&run);
+            self.is_out_of_budget |= run.end == EndOfRun::OutOfBudget;
             if purpose != Purpose::Narrow {
                 self.note_rivals(&plan, &run);
                 self.findings.count(&plan, Ok(run), &self.target);
@@ -348,8 +401,4 @@ impl<'a> Runner<'a> {
         let (_, fault) = self.faults.written.iter().find(|(name, _)| !self.contested.contains(*name))?;
         Some(format!("in the search, the fault `{}` never struck while a rival waited", fault.kind.word()))
     }
-}
-
-fn is_outline_full(run: &RunResult) -> bool {
-    run.places.len().max(run.history.len()) >= OUTLINE_LIMIT
 }

@@ -30,6 +30,7 @@ pub(super) enum End {
 }
 
 /// The events that follow the beginning of a fault.
+#[derive(Clone)]
 pub(super) struct Course {
     pub began: Instant,
     /// Equal for runs in which the same kinds of events follow.

@@ -41,6 +41,8 @@ pub(super) struct Faults {
     pub written: BTreeMap<String, WrittenFault>,
     /// `None` if the faults are the scenario's.
     pub axis: Option<Axis>,
+    /// Whether the scenario's own faults are among them.
+    pub are_in_scenario: bool,
 }
 
 impl Faults {
@@ -56,7 +58,7 @@ impl Faults {
             && axis.resize(&mut plan, 1);
         let own = if has_own { Faults::of_scenario(target).groups } else { Vec::new() };
         let own = own.into_iter().flatten().map(|fault| ("2", fault.largest.what));
-        let mut faults = Faults { axis: Some(axis), ..Faults::default() };
+        let mut faults = Faults { axis: Some(axis), are_in_scenario: has_own, ..Faults::default() };
         for (name, mut what) in axis.faults(&plan).into_iter().map(|what| ("1", what)).chain(own) {
             resize(&mut what, 1);
             if faults.groups.iter().flatten().all(|known| known.largest.what != what) {
@@ -68,7 +70,7 @@ impl Faults {
     }
 
     fn of(series: &mut PlanSeries<'_>) -> Faults {
-        let mut faults = Faults::default();
+        let mut faults = Faults { are_in_scenario: true, ..Faults::default() };
         for seed in 0..SEEDS {
             let extremes = series.extreme_faults(seed);
             for same in series.draw(seed).faults.chunk_by(|one, next| origin(one) == origin(next)) {
@@ -101,6 +103,12 @@ impl Faults {
             Some(_) => {}
             None => self.groups.push(vec![fault]),
         }
+    }
+
+    /// The least size that the scenario gives a movable fault of this kind.
+    pub fn least(&self, kind: FaultKind) -> u64 {
+        let same = self.groups.iter().flatten().filter(|it| it.largest.what.kind() == kind);
+        same.map(|it| it.least).min().unwrap_or(0)
     }
 
     pub fn can_move(&self, name: &str) -> bool {

@@ -3,8 +3,10 @@
 
 use super::faults::duration;
 use super::starts::{Turn, hits_client};
+use fencepost_check::measure::{Overrun, Overruns};
 use fencepost_model::{Access, Instant, Plan, Span};
 use fencepost_sim::RunResult;
+use fencepost_sweep::Harm;
 
 const JUST: Span = Span::from_micros(1);
 
@@ -12,8 +14,10 @@ const JUST: Span = Span::from_micros(1);
 pub(super) struct Latecomer {
     /// The time of the holder's last write in the recorded run.
     last_write: Span,
-    /// The time from its arrival until it has got the free lock, and has read.
-    needs: Span,
+    /// The time from its arrival until it has got the free lock.
+    gets_lock: Span,
+    /// The time from its arrival until it has also read.
+    reads: Span,
 }
 
 impl Latecomer {
@@ -29,19 +33,40 @@ impl Latecomer {
         let last_write = accesses(holder).rfind(|(_, access)| !matches!(access, Access::Read { .. }));
         let last_write = last_write.map_or(holder.released, |(at, _)| at);
         let has_read = accesses(rival).next().map_or(rival.granted, |(at, _)| at);
-        let needs = has_read.since(Instant::START + arrived) + JUST;
-        Some(Latecomer { last_write: last_write.since(Instant::START), needs })
+        let needs = |until: Instant| until.since(Instant::START + arrived) + JUST;
+        Some(Latecomer {
+            last_write: last_write.since(Instant::START),
+            gets_lock: needs(rival.granted),
+            reads: needs(has_read),
+        })
     }
 
-    /// It comes just in time to read before the holder writes. `began` is when the plan's last fault begins.
+    /// It comes just in time to read before the holder writes, if no fault delays that write further than to its own end.
+    /// `began` is when the plan's last fault begins.
     pub fn arrival(self, plan: &Plan, began: Option<Instant>) -> Span {
-        let in_time_for = |write: Span| write.saturating_sub(self.needs).max(JUST);
-        let Some((fault, began)) = plan.faults.last().zip(began) else { return in_time_for(self.last_write) };
-        let ends = began.since(Instant::START) + duration(&fault.what) + JUST;
-        match fault.what.target().is_none_or(|target| hits_client(target, plan)) {
-            true => in_time_for(self.last_write.max(ends + plan.network.latency.min())),
-            // It stays clear of a fault of the servers.
-            false => in_time_for(self.last_write).max(ends),
-        }
+        let delayed = fault_ends(plan, began, true) + plan.network.latency.min();
+        in_time(self.last_write.max(delayed).saturating_sub(self.reads), plan, began)
     }
+
+    /// The arrivals that are just in time for the overruns of an earlier run, each with the harm that it may do.
+    pub fn arrivals_for(self, overruns: Overruns, plan: &Plan, began: Option<Instant>) -> Vec<(Harm, Span)> {
+        let all =
+            [(Harm::Data, overruns.write, self.reads), (Harm::Exclusion, overruns.belief, self.gets_lock)];
+        let arrival = |(harm, overrun, needs): (Harm, Option<Overrun>, Span)| {
+            Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
+        };
+        all.into_iter().filter_map(arrival).collect()
+    }
+}
+
+/// A latecomer stays clear of a fault of the servers.
+fn in_time(arrival: Span, plan: &Plan, began: Option<Instant>) -> Span {
+    arrival.max(fault_ends(plan, began, false)).max(JUST)
+}
+
+/// The end of the plan's last fault if that hits a client, or else if it hits servers. Otherwise zero.
+fn fault_ends(plan: &Plan, began: Option<Instant>, of_client: bool) -> Span {
+    let Some((fault, began)) = plan.faults.last().zip(began) else { return Span::ZERO };
+    let is_meant = fault.what.target().is_none_or(|target| hits_client(target, plan)) == of_client;
+    if is_meant { began.since(Instant::START) + duration(&fault.what) + JUST } else { Span::ZERO }
 }

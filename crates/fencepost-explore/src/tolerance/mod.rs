@@ -12,25 +12,31 @@
 //! | `starts.rs` | the moments at which a fault begins |
 //! | `ends.rs` | the moments at which it ends |
 //! | `candidate.rs`, `trial.rs` | one run with faults, and what it shows |
+//! | `twin.rs` | the runs that a fenced lock shares with its plain twin |
 //! | `survey/` | the list of candidates |
+//! | `luck.rs` | near misses in further tenures |
 //! | `narrow.rs` | the fewest faults, and the size from which they do harm |
 
 mod candidate;
 mod ends;
 mod faults;
 mod latecomer;
+mod luck;
 mod narrow;
 mod stage;
 mod starts;
 mod survey;
 mod tenures;
 mod trial;
+mod twin;
 
 pub use crate::search::FailingRun;
+pub(crate) use narrow::noise;
 pub use narrow::{Precision, amount};
 pub(crate) use stage::remove_clients;
 pub use starts::{PlaceSample, first_holder, placements};
 pub use trial::{Broken, broken_in};
+pub(crate) use twin::{TwinRuns, are_twins};
 
 use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
@@ -159,6 +165,19 @@ impl<'a> Search<'a> {
         Search { sample, ..self }
     }
 
+    /// Keeps the runs that the plain twin of this lock need not repeat.
+    pub(crate) fn keep_for_twin(&mut self) {
+        self.runner.for_twin = Some(TwinRuns::default());
+    }
+
+    pub(crate) fn into_twin_runs(mut self) -> TwinRuns {
+        self.runner.for_twin.take().unwrap_or_default()
+    }
+
+    pub(crate) fn reuse(&mut self, runs: TwinRuns) {
+        self.runner.from_twin = runs;
+    }
+
     /// Leaves out those of the scenario's own runs that are known to break nothing.
     pub(crate) fn skip_seeds(&mut self, passed: &BTreeSet<u64>) {
         self.seeds.retain(|seed| !passed.contains(seed));
@@ -174,15 +193,33 @@ impl<'a> Search<'a> {
         let survey = self.survey(question.sizes)?;
         let tenures = self.tenures()?;
         let mut limit = narrow::limit(&mut self.runner, &tenures, &survey, question)?;
-        if question.sizes == Sizes::Written && limit.as_ref().is_some_and(Limit::is_upper) {
-            // It vouches for all longer crashes, also for those that the scenario lacks.
-            let longest = 2 * self.runner.target.lease().0;
+        if let Some(sizes) = limit.as_ref().and_then(|limit| self.unsurveyed(limit, question.sizes)) {
             let findings = self.runner.findings.clone();
-            let longer = self.survey(Sizes::up_to(longest))?;
+            let further = self.survey(sizes)?;
             self.runner.findings = findings;
-            limit = narrow::limit(&mut self.runner, &tenures, &survey.with_failing_of(&longer), question)?;
+            // Outside a range that was asked for, the only news is whether another server takes over.
+            let both =
+                if question.sizes == Sizes::Written { &survey.with_failing_of(&further) } else { &*survey };
+            limit = narrow::limit(&mut self.runner, &tenures, both, question)?;
         }
         Ok(Answer { limit, doubt: self.doubt(question.harm) })
+    }
+
+    /// A limit vouches for all sizes on its safe side. Returns those that the scenario's range may lack.
+    fn unsurveyed(&self, limit: &Limit, surveyed: Sizes) -> Option<Sizes> {
+        let (kind, safe) = limit.kind.zip(limit.safe)?;
+        let longest = 2 * self.runner.target.lease().0;
+        match (surveyed, limit.is_upper()) {
+            (Sizes::Written, true) => return Some(Sizes::up_to(longest)),
+            (Sizes::Between { most, .. }, true) => {
+                return (most < longest).then_some(Sizes::exactly(longest));
+            }
+            (Sizes::Between { .. }, false) => return None,
+            (Sizes::Written, false) => {}
+        }
+        let least = self.runner.faults.least(kind);
+        let is_lacking = least > safe / 10 && least > noise(&self.runner.stage.written, kind);
+        is_lacking.then_some(Sizes::up_to(least))
     }
 
     /// Runs the candidates with these sizes, without narrowing.

@@ -1,5 +1,6 @@
 //! Chooses the clients and the length of a short run. Every time comes from the lock, the work and the faults.
 
+use super::ends::exchange;
 use super::faults::{duration, is_crash};
 use crate::search::{SearchTarget, names_any_client};
 use fencepost_model::{Distribution, Fault, Placement, Plan, PlannedFault, Span, UseCase};
@@ -7,8 +8,6 @@ use std::collections::BTreeSet;
 
 /// The number of owners in a crowd, beside those that a fault names or the lock admits at once.
 const CROWD: usize = 10;
-/// The number of messages in the longest exchange between a client and the servers.
-const MESSAGES: u64 = 12;
 /// The number of tenures for which a duel waits until a fault's event comes.
 const AWAITED_TENURES: u32 = 4;
 
@@ -87,6 +86,12 @@ impl Stage {
         Cast::Duel { tenures, least_length }
     }
 
+    /// Keeps the scenario's clients for as long as each needs for one tenure.
+    pub fn cast_crowd(&self, plan: &mut Plan) -> Cast {
+        self.thin_out(plan);
+        Cast::Crowd { tenures: self.owners() as u32, least_length: self.written.length }
+    }
+
     /// Makes a run long enough for its tenures and its faults.
     pub fn set_length(&self, plan: &mut Plan, cast: Cast) {
         match cast {
@@ -134,8 +139,8 @@ impl Stage {
     /// The time for the tenures and the faults of a run.
     fn length(&self, plan: &Plan, tenures: u32) -> Span {
         let work = &plan.workload;
-        let exchange = plan.network.latency.max().saturating_mul(MESSAGES);
-        let tenure = (work.hold.max() + exchange).saturating_mul(work.takes as u64) + work.think.max();
+        let calls = exchange(plan).saturating_mul(2);
+        let tenure = (work.hold.max() + calls).saturating_mul(work.takes as u64) + work.think.max();
         let length = self.start.max(work.last_arrives.unwrap_or_default())
             + tenure.saturating_mul(tenures.into())
             + self.faults_last(plan);

@@ -12,12 +12,16 @@ use fencepost_model::{
 use fencepost_sim::{FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;
 
+const LAST_TIMERS: usize = 8;
+
 /// A step of a tenure, by which it is recognised in other runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Step {
     pub phase: Phase,
     pub actor: Actor,
     pub action: Action,
+    /// Whether it belongs to a call that the holder began during its work. Late answers to its acquire do not.
+    is_after_timer: bool,
     /// Whether this is the last of several occurrences.
     is_last: bool,
 }
@@ -51,6 +55,11 @@ pub(super) enum Action {
 }
 
 impl Step {
+    fn is_timer(&self) -> bool {
+        (self.phase, self.actor, &self.action)
+            == (Phase::Holding, Actor::Holder, &Action::Point(PointKind::Wake, None))
+    }
+
     /// Whether a request or an answer of the holder is about to leave or to arrive.
     pub fn has_message(&self) -> bool {
         self.actor == Actor::Holder
@@ -119,6 +128,22 @@ impl Turn {
 
     /// The starts of this tenure, in order.
     pub fn starts(&self, run: &RunResult) -> Vec<Start> {
+        let mut distinct = first_and_last(self.every_start(run));
+        distinct.sort_by_key(|start| start.at);
+        distinct
+    }
+
+    /// The holder's last few timers, at which it renews.
+    pub fn last_timers(&self, run: &RunResult) -> Vec<Start> {
+        self.every_start(run)
+            .into_iter()
+            .rev()
+            .filter(|start| start.step.is_timer())
+            .take(LAST_TIMERS)
+            .collect()
+    }
+
+    fn every_start(&self, run: &RunResult) -> Vec<Start> {
         let places = named(&run.places, &run.roster);
         let inside = places.iter().filter(|it| (self.began..=self.ended).contains(&it.place.at));
         let mut all = vec![self.start_at(self.began, Actor::Holder, Action::Begin)];
@@ -149,9 +174,7 @@ impl Turn {
             let just_before = Instant(event.at.0.saturating_sub(1_000));
             all.push(self.start_at(just_before, Actor::Holder, Action::Deadline));
         }
-        let mut distinct = first_and_last(all);
-        distinct.sort_by_key(|start| start.at);
-        distinct
+        all
     }
 
     fn start_of(&self, place: &NamedPlace<'_>, run: &RunResult) -> Option<Start> {
@@ -189,7 +212,7 @@ impl Turn {
             _ if at < self.released => Phase::Holding,
             _ => Phase::Releasing,
         };
-        let step = Step { phase, actor, action, is_last: false };
+        let step = Step { phase, actor, action, is_after_timer: false, is_last: false };
         Start { step, at, place: Placement::At(at.since(Instant::START)), point: None, message: None }
     }
 }
@@ -197,7 +220,12 @@ impl Turn {
 fn first_and_last(all: Vec<Start>) -> Vec<Start> {
     let mut first: Vec<Start> = Vec::new();
     let mut last: BTreeMap<Step, Start> = BTreeMap::new();
+    let mut has_timer_fired = false;
     for mut start in all {
+        let Step { phase, actor, .. } = start.step;
+        let is_of_holder = phase == Phase::Holding && matches!(actor, Actor::Holder | Actor::ServerForHolder);
+        has_timer_fired |= start.step.is_timer();
+        start.step.is_after_timer = is_of_holder && has_timer_fired;
         if first.iter().all(|known| known.step != start.step) {
             first.push(start);
         } else if start.step.actor != Actor::Rival && start.step.actor != Actor::Server {

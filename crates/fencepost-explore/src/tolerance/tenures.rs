@@ -13,10 +13,13 @@ use fencepost_model::{
 };
 use fencepost_sim::RunResult;
 use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// The number of seeds among which a run takes the one whose clocks are most wrong.
 const CHOICES: u64 = 4;
+/// The seed of the first tenure beyond those of `RUNS`. Crowds have the seeds in between.
+const FIRST_FURTHER_SEED: u64 = 10_000;
 /// The number of the holder's timers before which the work ends.
 const TIMERS: usize = 3;
 /// The time within which servers are taken to have elected a leader, when a latecomer is recorded.
@@ -24,8 +27,8 @@ const FIRST_GRANT: Span = Span::from_secs(5);
 /// The number of runs that are recorded if only a sample of the candidates is run.
 const SAMPLED_RUNS: usize = 3;
 
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Work {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Work {
     Longest,
     Drawn,
     Shortest,
@@ -34,11 +37,13 @@ enum Work {
 }
 
 /// The clients that compete for the lock.
-#[derive(Clone, Copy, PartialEq)]
-enum Rivals {
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Rivals {
     /// All ask at once. There are this many tenures before the last rival's.
     Racing(u32),
     Latecomer,
+    /// The scenario's clients ask again and again, so the victim of a fault comes back as a rival.
+    Crowd,
 }
 
 impl Rivals {
@@ -47,7 +52,7 @@ impl Rivals {
     }
 }
 
-type Recipe = (Speed, Work, Rivals);
+pub(super) type Recipe = (Speed, Work, Rivals);
 
 const RUNS: [Recipe; 16] = [
     (Speed::Fastest, Work::Longest, Rivals::Latecomer),
@@ -77,6 +82,7 @@ pub(super) struct Tenure {
     /// The servers that granted it.
     pub voters: BTreeSet<String>,
     pub starts: Vec<Start>,
+    pub last_timers: Vec<Start>,
     /// The kinds of events in its run.
     pub usual: BTreeSet<u64>,
     /// The time at which the lock was first granted in its run; `None` if it never was.
@@ -170,6 +176,7 @@ impl Tenure {
             client,
             voters,
             starts: turn.starts(run),
+            last_timers: turn.last_timers(run),
             usual: kinds_in(run).collect(),
             first_grant: run
                 .measures
@@ -179,6 +186,11 @@ impl Tenure {
             shape: Shape { speed: Speed::Uneven, work: Work::Longest, is_later: false, is_named },
             left: expires.since(turn.released).0 / (runner.target.lease().0 / 100).max(1),
         }
+    }
+
+    /// Otherwise it has only those near the end of its work.
+    pub fn has_all_starts(&self) -> bool {
+        !matches!(self.shape.work, Work::BeforeTimer(_))
     }
 
     fn weakness(&self) -> (usize, u64) {
@@ -221,6 +233,29 @@ impl Tenure {
     }
 }
 
+/// The first tenures of runs with all of the scenario's clients.
+pub(super) fn crowded_tenures(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
+    let recipes = [Speed::Slowest, Speed::Uneven].map(|speed| (speed, Work::Longest, Rivals::Crowd));
+    (0..).zip(recipes).map(|(seed, recipe)| record(runner, seed, recipe)).collect()
+}
+
+/// A tenure like one of this recipe, with other luck for each number. `None` if the search is over.
+pub(super) fn further_tenure(
+    runner: &mut Runner<'_>,
+    (speed, work, rivals): Recipe,
+    number: u64,
+) -> Result<Option<Rc<Tenure>>, String> {
+    let speed = [speed, Speed::Uneven, Speed::Drawn][number as usize % 3];
+    let rivals = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Racing(3)][number as usize % 4];
+    let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
+    let key = ((speed, work, rivals), number);
+    if !runner.further_tenures.contains_key(&key) && !runner.is_over() {
+        let tenure = record(runner, FIRST_FURTHER_SEED + number, key.0)?;
+        runner.further_tenures.insert(key, Rc::new(tenure));
+    }
+    Ok(runner.further_tenures.get(&key).cloned())
+}
+
 /// Records one run. Returns its first tenure or, if it has several before the last rival, the weakest later one.
 fn record(runner: &mut Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> Result<Tenure, String> {
     let (world, fixed) = draw_world(runner, seed, (speed, work, rivals));
@@ -239,9 +274,11 @@ fn record(runner: &mut Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
     let (is_later, mut tenure) =
         weakest.unwrap_or_else(|| (false, Tenure::of(runner, &world, &run, &turns[0])));
     if let Work::BeforeTimer(_) = work {
-        // Its other steps are those of the longest work.
+        // Only its last call and the step before that are kept. Its other steps are those of the longest work.
         let last_call = tenure.released.since(Instant::START).saturating_sub(exchange(&world.plan));
-        tenure.starts.retain(|start| (Instant::START + last_call..=tenure.released).contains(&start.at));
+        let before = tenure.starts.iter().rfind(|start| start.at < Instant::START + last_call);
+        let first = before.map_or(Instant::START, |start| start.at);
+        tenure.starts.retain(|start| (first..=tenure.released).contains(&start.at));
     }
     let speed = if speed == Speed::Drawn { Speed::Uneven } else { speed };
     Ok(Tenure { fixed, shape: Shape { speed, work, is_later, ..tenure.shape }, ..tenure })
@@ -275,11 +312,16 @@ fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
     };
     // The clients that any of the faults names have to stay.
     plan.faults = fixed.iter().chain(faults.groups.iter().flatten()).map(|it| it.largest.clone()).collect();
-    let cast = stage.cast_duel(&mut plan, rivals.tenures());
+    let cast = match rivals {
+        Rivals::Crowd => stage.cast_crowd(&mut plan),
+        _ => stage.cast_duel(&mut plan, rivals.tenures()),
+    };
     if rivals == Rivals::Latecomer && matches!(cast, Cast::Duel { .. }) && plan.clients.len() > 1 {
         plan.workload.last_arrives = Some(stage.start.min(FIRST_GRANT) + plan.workload.hold.max());
     }
-    (runner.world(plan, cast), fixed)
+    let mut world = runner.world(plan, cast);
+    world.recipe = Some((speed, work, rivals));
+    (world, fixed)
 }
 
 /// One of the scenario's runs with the search's random values, at the corner of its ranges that this number selects.

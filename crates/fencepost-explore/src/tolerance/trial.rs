@@ -1,10 +1,17 @@
 //! Runs the plan of one candidate, and reads off its events whether it reached what matters.
 
-use super::faults::{duration, origin};
-use super::stage::Stage;
+use super::candidate::Candidate;
+use super::ends::Course;
+use super::faults::{Faults, duration, origin};
+use super::stage::{Cast, Stage};
 use crate::search::{FailingRun, SearchRun, SearchTarget};
-use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, Span, Violation, property_name};
-use fencepost_sim::{FaultOutcome, RunResult};
+use fencepost_model::{
+    EndOfRun, EndReason, Event, EventKind, FaultImpact, Instant, Plan, PlannedFault, Span, StoreEvent,
+    TenureEvent, Violation, property_name,
+};
+use fencepost_scenario::ClaimLimits;
+use fencepost_sim::{FaultOutcome, OUTLINE_LIMIT, RunBuffers, RunResult};
+use fencepost_sweep::Harm;
 use fencepost_sweep::store::is_safety;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -21,79 +28,148 @@ pub fn broken_in(target: &SearchTarget<'_>, plan: &Arc<Plan>, run: &RunResult) -
     violated.filter(|(property, _)| target.variant.offers(property)).collect()
 }
 
-/// The runs of one candidate. Each has only the verdicts that count.
-pub(super) type Trial = Vec<(Arc<Plan>, RunResult)>;
+/// Each run has only the verdicts that count.
+pub(super) type Runs = Vec<(Arc<Plan>, RunResult)>;
 
-/// The search has made the run as long as it is, so the lock is not to blame if the budget runs out.
-fn run_once(target: &SearchTarget<'_>, plan: &Arc<Plan>, how: SearchRun) -> Result<RunResult, String> {
-    let mut run = target.for_search(plan, how)?;
-    if run.end == EndOfRun::OutOfBudget {
-        run.judgement.properties.retain(|report| report.property != property_name::WELL_BEHAVED);
-    }
-    Ok(run)
+/// The runs of one candidate, without their outlines, which take much memory.
+#[derive(Clone)]
+pub(super) struct Trial {
+    pub runs: Runs,
+    /// For each fault, what followed it. Empty unless the candidate was watched.
+    pub courses: Vec<Option<Course>>,
+    /// Whether the outline shows a replica that has taken over.
+    pub has_promotion: bool,
+    pub has_ended_session: bool,
+    pub is_outline_full: bool,
 }
 
-/// Runs a plan to its end.
-pub(super) fn whole(
-    target: &SearchTarget<'_>,
-    stage: &Stage,
-    plan: Plan,
-    is_outlined: bool,
-) -> Result<Trial, String> {
-    let (mut plan, how) = (Arc::new(plan), SearchRun { early_tail: false, is_outlined });
-    let mut run = run_once(target, &plan, how)?;
-    // The end of a run restarts every server. A crash that it cuts short would be harsher than its size.
-    let back = faults_end(&plan, &run, |impact| impact == FaultImpact::Crash);
-    if back > plan.length && violations(&run).next().is_some() {
-        Arc::make_mut(&mut plan).length = back.min(plan.length + stage.horizon);
-        run = run_once(target, &plan, how)?;
+impl Trial {
+    pub fn of(candidate: &Candidate, mut runs: Runs, is_watched: bool) -> Trial {
+        let (plan, run) = &mut runs[0];
+        let course = |fault: &PlannedFault| {
+            let index = plan.faults.iter().position(|it| it.name == fault.name)?;
+            let FaultOutcome::Fired { at, .. } = run.fault_outcomes.get(index)? else { return None };
+            Some(Course::of(plan, run, *at))
+        };
+        let courses = candidate.faults.iter().filter(|_| is_watched).map(course).collect();
+        let (history, places) = (std::mem::take(&mut run.history), std::mem::take(&mut run.places));
+        let is_promotion = |it: &Event| matches!(it.kind, EventKind::Store(StoreEvent::Promoted { .. }));
+        let ends_session = |it: &Event| {
+            matches!(it.kind, EventKind::Tenure(TenureEvent::Gone { reason: EndReason::SessionEnded, .. }))
+        };
+        Trial {
+            has_ended_session: history.iter().any(ends_session),
+            runs,
+            courses,
+            has_promotion: history.iter().any(is_promotion),
+            is_outline_full: places.len().max(history.len()) >= OUTLINE_LIMIT,
+        }
     }
-    if stage.is_at_tail(&plan) {
-        run.judgement.properties.retain(|report| is_safety(report.property));
-    }
-    Ok(vec![(plan, run)])
 }
 
-/// Runs a duel only until its clients have finished, which saves the time in which idle servers talk to each other.
-///
-/// It is run again with the scenario's clients if a rival has left, or if a fault that `can_move` rejects did not strike.
-pub(super) fn duel(
-    target: &SearchTarget<'_>,
-    stage: &Stage,
-    plan: Plan,
-    is_outlined: bool,
-    can_move: impl Fn(&str) -> bool,
-) -> Result<Trial, String> {
-    // The scenario's shorter patience may be what ends a deadlock.
-    let can_deadlock = plan.workload.takes > 1 || plan.workload.use_case().is_some();
-    let judges_waits = !can_deadlock && !stage.is_at_tail(&plan);
-    let judged = |plan: &Arc<Plan>, early_tail| -> Result<RunResult, String> {
-        let mut run = run_once(target, plan, SearchRun { early_tail, is_outlined })?;
+/// Everything that one thread needs to run candidates.
+pub(super) struct Rig<'r, 'a> {
+    pub target: &'r SearchTarget<'a>,
+    pub stage: &'r Stage,
+    pub faults: &'r Faults,
+    pub within: Option<&'r ClaimLimits>,
+    pub buffers: &'r mut RunBuffers,
+}
+
+impl Rig<'_, '_> {
+    /// Runs a candidate. If the holder outlasts its lock unharmed, the latecomer comes again, just in time for that.
+    pub fn runs(&mut self, candidate: &Candidate, is_outlined: bool) -> Result<Runs, String> {
+        let Candidate { world, faults, began, .. } = candidate;
+        let mut plan = Plan { faults: faults.clone(), ..world.plan.clone() };
+        let Some(latecomer) = world.latecomer else { return self.cast(plan, world.cast, is_outlined) };
+        plan.workload.last_arrives = Some(latecomer.arrival(&plan, *began));
+        let mut runs = self.cast(plan.clone(), world.cast, is_outlined)?;
+        let overruns = runs[0].1.measures.as_ref().map(|it| it.overruns).unwrap_or_default();
+        for (harm, arrival) in latecomer.arrivals_for(overruns, &plan, *began) {
+            let is_done = runs.iter().any(|(_, run)| does(run, harm));
+            if !is_done && plan.workload.last_arrives.replace(arrival) != Some(arrival) {
+                runs.extend(self.cast(plan.clone(), world.cast, false)?);
+            }
+        }
+        Ok(runs)
+    }
+
+    fn cast(&mut self, mut plan: Plan, cast: Cast, is_outlined: bool) -> Result<Runs, String> {
+        self.stage.set_length(&mut plan, cast);
+        self.within.iter().for_each(|limits| limits.apply_to(&mut plan));
+        match cast {
+            Cast::Duel { .. } => self.duel(plan, is_outlined),
+            Cast::Crowd { .. } | Cast::AsWritten => self.whole(plan, is_outlined),
+        }
+    }
+
+    /// The search has made the run as long as it is, so the lock is not to blame if the budget runs out.
+    fn run_once(&mut self, plan: &Arc<Plan>, how: SearchRun) -> Result<RunResult, String> {
+        let mut run = self.target.for_search(self.buffers, plan, how)?;
+        if run.end == EndOfRun::OutOfBudget {
+            run.judgement.properties.retain(|report| report.property != property_name::WELL_BEHAVED);
+        }
+        Ok(run)
+    }
+
+    /// Runs a plan to its end.
+    fn whole(&mut self, plan: Plan, is_outlined: bool) -> Result<Runs, String> {
+        let (mut plan, how) = (Arc::new(plan), SearchRun { early_tail: false, is_outlined });
+        let mut run = self.run_once(&plan, how)?;
+        // The end of a run restarts every server. A crash that it cuts short would be harsher than its size.
+        let back = faults_end(&plan, &run, |impact| impact == FaultImpact::Crash);
+        if back > plan.length && violations(&run).next().is_some() {
+            Arc::make_mut(&mut plan).length = back.min(plan.length + self.stage.horizon);
+            run = self.run_once(&plan, how)?;
+        }
+        if self.stage.is_at_tail(&plan) {
+            run.judgement.properties.retain(|report| is_safety(report.property));
+        }
+        Ok(vec![(plan, run)])
+    }
+
+    /// Runs a duel only until its clients have finished, which saves the time in which idle servers talk to each other.
+    ///
+    /// It is run again with the scenario's clients if a rival has left, or if a fault that cannot move did not strike.
+    fn duel(&mut self, plan: Plan, is_outlined: bool) -> Result<Runs, String> {
+        let mut plan = Arc::new(plan);
+        let mut run = self.judged_as_duel(&plan, SearchRun { early_tail: true, is_outlined })?;
+        if violations(&run).any(Violation::ends_the_run) {
+            return Ok(vec![(plan, run)]);
+        }
+        let tail_began = Span::from_micros(run.measures.as_ref().map_or(0, |it| it.until_us));
+        let is_missed = |(fault, outcome): (_, &FaultOutcome)| {
+            *outcome == FaultOutcome::NotFired && !self.faults.can_move(origin(fault))
+        };
+        let is_short = rival_left(&run) || plan.faults.iter().zip(&run.fault_outcomes).any(is_missed);
+        let again = (is_short && tail_began < plan.length).then(|| self.stage.as_written(&plan));
+        if let Some(last) = violations(&run).map(|violation| violation.at.since(Instant::START)).max() {
+            let over = faults_end(&plan, &run, |_| true).max(tail_began);
+            Arc::make_mut(&mut plan).length = plan.length.min(Span::from_millis(over.as_millis() + 1));
+            // A replay has no early end, so it is the same only up to there.
+            if last >= tail_began {
+                run = self.judged_as_duel(&plan, SearchRun { early_tail: false, is_outlined })?;
+            }
+        }
+        let again = again.map(|plan| self.whole(plan, false)).transpose()?;
+        Ok([(plan, run)].into_iter().chain(again.into_iter().flatten()).collect())
+    }
+
+    fn judged_as_duel(&mut self, plan: &Arc<Plan>, how: SearchRun) -> Result<RunResult, String> {
+        // The scenario's shorter patience may be what ends a deadlock.
+        let can_deadlock = plan.workload.takes > 1 || plan.workload.use_case().is_some();
+        let judges_waits = !can_deadlock && !self.stage.is_at_tail(plan);
+        let mut run = self.run_once(plan, how)?;
         run.judgement
             .properties
             .retain(|it| is_safety(it.property) || judges_waits && it.verdict.is_violated());
         Ok(run)
-    };
-    let mut plan = Arc::new(plan);
-    let mut run = judged(&plan, true)?;
-    if violations(&run).any(Violation::ends_the_run) {
-        return Ok(vec![(plan, run)]);
     }
-    let tail_began = Span::from_micros(run.measures.as_ref().map_or(0, |it| it.until_us));
-    let is_missed =
-        |(fault, outcome): (_, &FaultOutcome)| *outcome == FaultOutcome::NotFired && !can_move(origin(fault));
-    let is_short = rival_left(&run) || plan.faults.iter().zip(&run.fault_outcomes).any(is_missed);
-    let again = (is_short && tail_began < plan.length).then(|| stage.as_written(&plan));
-    if let Some(last) = violations(&run).map(|violation| violation.at.since(Instant::START)).max() {
-        let over = faults_end(&plan, &run, |_| true).max(tail_began);
-        Arc::make_mut(&mut plan).length = plan.length.min(Span::from_millis(over.as_millis() + 1));
-        // A replay has no early end, so it is the same only up to there.
-        if last >= tail_began {
-            run = judged(&plan, false)?;
-        }
-    }
-    let again = again.map(|plan| whole(target, stage, plan, false)).transpose()?;
-    Ok([(plan, run)].into_iter().chain(again.into_iter().flatten()).collect())
+}
+
+fn does(run: &RunResult, harm: Harm) -> bool {
+    let mut broken = run.judgement.properties.iter().filter(|report| report.verdict.is_violated());
+    broken.any(|report| Harm::of_property(report.property) == harm)
 }
 
 /// Whether a rival was there after this instant: it got the lock, or it went on asking until a silent holder would have

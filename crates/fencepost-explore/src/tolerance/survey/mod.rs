@@ -8,9 +8,10 @@ use super::Sizes;
 use super::candidate::{Aim, Candidate, Outcome, Purpose, Runner};
 use super::ends::{End, digest};
 use super::faults::{RangedFault, is_crash, origin};
+use super::luck::{self, Luck};
 use super::starts::{PlaceSample, Start};
 use super::tenures::{Tenure, Tenures};
-use fencepost_model::{Gate, PlannedFault, Target, property_name};
+use fencepost_model::{Gate, PlannedFault, Span, Target, property_name};
 use fencepost_sweep::Harm;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -59,11 +60,11 @@ impl Survey {
         surveyor.single_faults(sample)?;
         if sample == PlaceSample::All {
             surveyor.near_misses()?;
+            surveyor.before_last_write()?;
+            surveyor.overruns()?;
         }
         surveyor.several_faults()?;
-        if surveyor.runner.faults.axis.is_none() {
-            surveyor.crowds(seeds)?;
-        }
+        surveyor.crowds(seeds)?;
         Ok(surveyor.survey)
     }
 
@@ -90,8 +91,10 @@ impl Surveyor<'_, '_> {
             for group in 0..self.runner.faults.groups.len() {
                 let [mut near, mut far] = self.at_every_start(tenure, group);
                 self.survey.placements += near.len() + far.len();
-                near.retain(|it| !redundant.contains(&it.aim));
-                far.retain(|it| !redundant.contains(&it.aim));
+                if tenure.has_all_starts() {
+                    near.retain(|it| !redundant.contains(&it.aim));
+                    far.retain(|it| !redundant.contains(&it.aim));
+                }
                 self.watch_and_end(sample.of([&near[..], &far].concat()).collect(), false)?;
                 redundant.extend(self.redundant(&near));
             }
@@ -222,11 +225,73 @@ impl Surveyor<'_, '_> {
         Ok(())
     }
 
+    /// Moves each fault that outlasts a lease to the holder's last renewals, so that it is not told before it writes.
+    fn before_last_write(&mut self) -> Result<(), String> {
+        if self.has_damage() || !self.is_data_at_risk() {
+            return Ok(());
+        }
+        let loses_lock =
+            |it: &Candidate| self.runner.known(it).is_some_and(|it| it.belief_overrun > Span::ZERO);
+        let mut seen = BTreeSet::new();
+        let mut moved = Vec::new();
+        for (lead, class) in self.survey.watched.iter().filter(|(it, _)| loses_lock(it)) {
+            let (Some(tenure), Some(began), Some(aim)) = (self.tenure_of(lead), lead.began, &lead.aim) else {
+                continue;
+            };
+            if seen.insert((lead.key().0, aim.group, aim.step.phase)) {
+                let shifts = tenure.last_timers.iter().map(|timer| timer.at.0 as i64 - began.0 as i64);
+                moved.extend(shifts.filter_map(|by| Some((lead.shifted(by)?, *class))));
+            }
+        }
+        moved = self.affordable(moved);
+        self.judge(moved.clone())?;
+        let writes_late =
+            |it: &Candidate| self.runner.known(it).is_some_and(|it| it.write_overrun > Span::ZERO);
+        let nearest = Vec::from_iter(moved.into_iter().map(|(it, _)| it).filter(writes_late).take(LEADS));
+        if self.has_damage() { Ok(()) } else { self.watch_and_end(nearest, true) }
+    }
+
+    /// Repeats the candidates whose holders outlasted their locks in further tenures, until a rival gets in.
+    fn overruns(&mut self) -> Result<(), String> {
+        for harm in [Harm::Exclusion, Harm::Data] {
+            let is_wanted = |property: &str| Harm::of_property(property) == harm;
+            let is_at_risk = harm == Harm::Exclusion || self.is_data_at_risk();
+            let tried = self.tried.iter().map(|(candidate, _)| candidate).filter(|_| is_at_risk);
+            let leads = luck::near_misses(self.runner, tried, &is_wanted, Span::ZERO);
+            let mut luck = Luck::new(self.runner);
+            while !self.broken_properties().into_iter().any(is_wanted)
+                && let Some(round) = luck.next_round(self.runner, &leads)?
+            {
+                self.runner.run(&round, Purpose::Judge)?;
+                let fails = |it: &Candidate| self.runner.known(it).is_some_and(|it| !it.broken.is_empty());
+                self.survey.failing.extend(round.into_iter().filter(fails));
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether a stale write could get past the gate, if there is one.
+    fn is_data_at_risk(&self) -> bool {
+        let has_bad_tokens = self.broken_properties().contains(property_name::FENCING);
+        self.is_open() || has_bad_tokens && !self.runner.target.variant.gate.checks_versions()
+    }
+
+    /// Whether no gate can be trusted to refuse a stale write.
+    fn is_open(&self) -> bool {
+        let variant = &self.runner.target.variant;
+        let is_open = variant.gate == Gate::None || variant.provider.is_some() || variant.is_planted();
+        is_open && !variant.gate.checks_versions()
+    }
+
+    fn broken_properties(&self) -> BTreeSet<&'static str> {
+        let outcomes = self.survey.failing.iter().filter_map(|candidate| self.runner.known(candidate));
+        outcomes.flat_map(|outcome| outcome.broken.keys().copied()).collect()
+    }
+
     /// Whether nothing but the order of events has kept the data safe in this run.
     fn is_unguarded(&self, outcome: &Outcome) -> bool {
         let variant = &self.runner.target.variant;
-        let is_open = variant.gate == Gate::None || variant.provider.is_some() || variant.is_planted();
-        let risk = if is_open { Harm::Exclusion } else { Harm::Fencing };
+        let risk = if self.is_open() { Harm::Exclusion } else { Harm::Fencing };
         outcome.worst().is_some_and(|worst| worst <= risk) && !variant.gate.checks_versions()
     }
 
@@ -303,13 +368,27 @@ pub(super) fn in_all_tenures(
     lead: &Candidate,
     sizes: Sizes,
 ) -> Vec<Candidate> {
-    let Some(aim) = &lead.aim else { return Vec::new() };
-    let in_tenure = |(nth, tenure): (usize, &Tenure)| {
-        let start = tenure.starts.iter().find(|start| start.step == aim.step)?;
-        let (near, _) = by_involvement(&runner.faults.groups[aim.group], tenure);
-        Some(strike(runner, tenure, (aim.group, near[nth % near.len()]), start, sizes))
-    };
+    if lead.aim.is_none() {
+        return Vec::new();
+    }
+    let in_tenure = |(nth, tenure): (usize, &Tenure)| at_same_step(runner, tenure, lead, nth, sizes);
     tenures.all.iter().enumerate().filter_map(in_tenure).collect()
+}
+
+/// The last fault of a candidate in another tenure, on the `nth` of its targets. `None` if the tenure lacks its step.
+pub(super) fn at_same_step(
+    runner: &Runner<'_>,
+    tenure: &Tenure,
+    lead: &Candidate,
+    nth: usize,
+    sizes: Sizes,
+) -> Option<Candidate> {
+    let Some(aim) = &lead.aim else {
+        return Some(Candidate::unaimed(tenure.world.clone(), tenure.fixed_faults(sizes)));
+    };
+    let start = tenure.starts.iter().find(|start| start.step == aim.step)?;
+    let (near, _) = by_involvement(&runner.faults.groups[aim.group], tenure);
+    Some(strike(runner, tenure, (aim.group, near[nth % near.len()]), start, sizes))
 }
 
 /// The faults whose targets take part in a tenure, and the others. If none does, all count as taking part.
