@@ -57,7 +57,7 @@ fn pattern_text(axis: Axis, shape: &ThresholdPattern) -> String {
             "unclear: no rival waited, a run had no verdict, or it was stopped".to_owned()
         }
         ThresholdPattern::Safe => "safe at every value that was tried".to_owned(),
-        ThresholdPattern::Broken => "breaks at every value that was tried".to_owned(),
+        ThresholdPattern::Broken => "breaks, and no value is known to be safe".to_owned(),
         ThresholdPattern::Below { safe, breaks } => {
             format!("safe up to {}, breaks from {} on", axis.format_value(*safe), axis.format_value(*breaks))
         }

@@ -23,6 +23,7 @@ pub enum ThresholdPattern {
     /// The fault cannot affect the lock, so nothing was tried. This does not mean that it is safe.
     Untried,
     Safe,
+    /// No value is safe.
     Broken,
     /// Safe up to `safe`, broken at `breaks` and above.
     Below {
@@ -103,9 +104,13 @@ impl<'r, 'a> Scale<'r, 'a> {
         if self.axis.setting().is_none()
             && let Some(first) = self.change_of_size(from, to, property)?
         {
+            // The search vouches for no size. Passing runs at larger sizes cannot outweigh that.
+            if first.safe == first.breaks {
+                return Ok((ThresholdPattern::Broken, Some(first.run)));
+            }
             points.retain(|(value, _)| *value > first.safe.max(first.breaks));
-            points.insert(0, (first.safe.max(first.breaks), first.safe <= first.breaks));
-            changes.extend((first.safe != first.breaks).then_some(first));
+            points.insert(0, (first.safe.max(first.breaks), first.safe < first.breaks));
+            changes.push(first);
         }
         for (low, high) in points.iter().zip(&points[1..]).filter(|(low, high)| low.1 != high.1) {
             let (safe, breaks) = if low.1 { (high.0, low.0) } else { (low.0, high.0) };
