@@ -117,11 +117,15 @@ fn by_margin(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
         let is_lax = is_done
             && (exceeds(up_to, grid_up_to) || from < setting.size.1 && exceeds(grid_from * 0.9, from));
         // The grid only looks below the file's range if it has found the harm inside.
-        let is_strict = is_whole_axis(setting)
-            && (up_to > 0.0 || is_done)
-            && (grid_up_to > up_to * (1.0 + TOLERANCE)
-                || from < setting.size.1 && from > grid_from * (1.0 + TOLERANCE));
-        is_lax || is_strict
+        let is_stricter_than = |answer: &Answer| {
+            let (grid_up_to, grid_from) = safe_sizes(setting, answer, *harm);
+            (up_to > 0.0 || is_done)
+                && (grid_up_to > up_to * (1.0 + TOLERANCE)
+                    || from < setting.size.1 && from > grid_from * (1.0 + TOLERANCE))
+        };
+        // An axis also strikes a client while it acquires. A file has to name the client for that.
+        let at_client = || Answer::of("drawn", &setting.text().replace("who = 'holder'", "who = 'c1'"));
+        is_lax || is_whole_axis(setting) && is_stricter_than(answer) && is_stricter_than(&at_client())
     };
     let harm = [Harm::Data, Harm::Exclusion].into_iter().find(differs)?;
     Some(format!(

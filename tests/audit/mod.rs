@@ -1,6 +1,7 @@
 //! Holds the grid's answers for drawn settings against answers that do not come from its search.
 //!
-//! `AUDIT_SEED` draws other settings, and `AUDIT_FROM` and `AUDIT_TO` select some by their numbers. `AUDIT_PROGRAM` names
+//! `AUDIT_SEED` draws other settings, and `AUDIT_FROM` and `AUDIT_TO` select some by their numbers, or `AUDIT_ONLY` with a list.
+//! `AUDIT_PROGRAM` names
 //! another build of fencepost to ask.
 
 mod agreement;
@@ -12,7 +13,7 @@ mod plain_runs;
 mod setting;
 
 use crate::support::env_number;
-use answer::{Answer, Flaw};
+use answer::{Answer, Flaw, Safe};
 use fencepost_sweep::{Harm, each_in_parallel, threads};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
@@ -42,7 +43,11 @@ fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, flaws: fn(&Sett
     let seed = env_number("AUDIT_SEED").unwrap_or(seed);
     let numbers =
         Vec::from_iter(env_number("AUDIT_FROM").unwrap_or(0)..env_number("AUDIT_TO").unwrap_or(count));
-    let numbers = Vec::from_iter(numbers.into_iter().filter(|number| is_wanted(&drawn(seed, *number))));
+    let only = std::env::var("AUDIT_ONLY").ok();
+    let is_named =
+        |number: &u64| only.as_ref().is_none_or(|list| list.split(',').any(|it| it == number.to_string()));
+    let numbers = numbers.into_iter().filter(is_named);
+    let numbers = Vec::from_iter(numbers.filter(|number| is_wanted(&drawn(seed, *number))));
     assert!(!numbers.is_empty());
     let all = each_in_parallel(&numbers, threads(None), |number| {
         let setting = drawn(seed, *number);
@@ -97,10 +102,42 @@ fn the_search_finds_failures_that_need_exact_times() {
     assert!(answer(wide).worst.is_some(), "only a split that is shorter than the lease does harm");
 }
 
+/// Plain runs have shown each of these harms, at these sizes.
+#[test]
+fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
+    let margin = |number, harm| Answer::of("drawn", &drawn(7, number).text()).margin(harm).cloned();
+    let safe = |number, harm| margin(number, harm).unwrap().safe.unwrap();
+    assert!(margin(141, Harm::Exclusion).is_some(), "the rival polls just after the lease has ended");
+    assert!(margin(884, Harm::Data).is_some(), "a retransmission delays the end of the work");
+    assert!(matches!(safe(811, Harm::Data), Safe::UpTo(..2.9)), "a rival comes just before a late write");
+    assert!(
+        matches!(safe(145, Harm::Exclusion), Safe::UpTo(..2.4)),
+        "the partition begins between two steps"
+    );
+    assert!(matches!(safe(456, Harm::Data), Safe::From(0.04..)), "a longer crash begins earlier");
+}
+
+/// A plain lock reuses the runs of its fenced twin.
+#[test]
+fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
+    for column in [Column::Pause, Column::Partition] {
+        let plain =
+            Setting { lock: "quorum", column, checks_versions: false, size: (0.01, 2.0), ..drawn(7, 141) };
+        let fenced = Setting { lock: "quorum-fenced", ..plain.clone() };
+        let twin = format!("[variant.twin]\n{}[[fault]]", fenced.lock_keys());
+        let [alone, together] = [plain.text(), plain.text().replace("[[fault]]", &twin)].map(|text| {
+            let grid = answer::event("run FILE --grid --ask --no-store", "drawn", &text, "grid");
+            grid["cells"].as_array().unwrap().iter().find(|cell| cell["variant"] == "it").unwrap().clone()
+        });
+        assert_eq!(Answer::of_cell(&alone).worst, Some(Harm::Data));
+        assert_eq!(alone, together);
+    }
+}
+
 #[test]
 #[ignore = "needs --long"]
 fn the_grid_is_right_for_a_thousand_drawn_settings() {
-    audit(7, 1_000, |_| true, |it| flaws(it, &CHECKS));
+    audit(8, 1_000, |_| true, |it| flaws(it, &CHECKS));
 }
 
 #[test]
