@@ -113,14 +113,19 @@ fn by_margin(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
         let sizes = edges.map(|edge| sizes_of_edge(edge, setting));
         let (up_to, from) = sizes.fold((f64::MAX, 0.0_f64), |all, one| (all.0.min(one.0), all.1.max(one.1)));
         let (grid_up_to, grid_from) = safe_sizes(setting, answer, *harm);
-        let is_done = answer.margin(*harm).is_some_and(|it| it.count <= 1);
+        // The jumps of one clock may add up to a size that `margin` was not asked about.
+        let is_in_range = |it: &Margin| it.safe_up_to().is_none() || it.breaks <= Some(setting.size.1);
+        let is_done = answer.margin(*harm).is_some_and(|it| it.count <= 1 && is_in_range(it));
+        // Without a safe size, the grid knows only the size of its failing run.
+        let unvouched = answer.margin(*harm).filter(|it| it.safe.is_none()).and_then(|it| it.breaks);
         let is_lax = is_done
-            && (exceeds(up_to, grid_up_to) || from < setting.size.1 && exceeds(grid_from * 0.9, from));
+            && (exceeds(up_to, unvouched.unwrap_or(grid_up_to))
+                || from < setting.size.1 && exceeds(grid_from * 0.9, from));
         // The grid only looks below the file's range if it has found the harm inside.
         let is_stricter_than = |answer: &Answer| {
             let (grid_up_to, grid_from) = safe_sizes(setting, answer, *harm);
             (up_to > 0.0 || is_done)
-                && (grid_up_to > up_to * (1.0 + TOLERANCE)
+                && (grid_up_to.min(setting.size.1) > up_to * (1.0 + TOLERANCE)
                     || from < setting.size.1 && from > grid_from * (1.0 + TOLERANCE))
         };
         // An axis also strikes a client while it acquires. A file has to name the client for that.

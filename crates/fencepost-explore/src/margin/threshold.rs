@@ -2,7 +2,7 @@
 
 use super::{Axis, ClaimedTolerance, FailingRun, MarginOptions};
 use crate::search::SearchTarget;
-use crate::tolerance::{Broken, Precision, Question, Search, Sizes};
+use crate::tolerance::{Broken, Precision, Question, Search, Sizes, noise};
 use fencepost_sweep::{StopFlag, threads};
 use std::collections::BTreeMap;
 
@@ -146,7 +146,13 @@ impl<'r, 'a> Scale<'r, 'a> {
         let limit = self.search(least).0.answer(question)?.limit;
         Ok(limit.map(|limit| {
             let breaks = limit.breaks.unwrap_or(least);
-            Change { safe: limit.safe.unwrap_or(breaks), breaks, run: limit.run }
+            let noise = limit
+                .kind
+                .filter(|_| self.axis.is_time())
+                .map_or(0, |kind| noise(&self.target.plan(0), kind));
+            let is_luck = |safe: u64| safe < breaks && safe <= noise;
+            let safe = limit.safe.map_or(breaks, |safe| if is_luck(safe) { least } else { safe });
+            Change { safe, breaks, run: limit.run }
         }))
     }
 

@@ -63,6 +63,8 @@ pub(super) struct Outcome {
     pub belief_overrun: Span,
     /// The same for an accepted write.
     pub write_overrun: Span,
+    /// The time at which the lock of the first such holder ended.
+    pub lock_ended: Option<Instant>,
     /// For each fault, what followed it. Empty unless the run was watched.
     pub courses: Vec<Option<Course>>,
 }
@@ -331,6 +333,7 @@ impl<'a> Runner<'a> {
             longest_outage: Span::ZERO,
             belief_overrun: Span::ZERO,
             write_overrun: Span::ZERO,
+            lock_ended: None,
             courses: trial.courses,
         };
         self.has_promotion |= trial.has_promotion;
@@ -345,6 +348,8 @@ impl<'a> Runner<'a> {
             let overruns = run.measures.as_ref().map(|it| it.overruns).unwrap_or_default();
             let length = |overrun: Option<Overrun>| overrun.map_or(Span::ZERO, |it| it.length);
             outcome.belief_overrun = outcome.belief_overrun.max(length(overruns.belief));
+            outcome.lock_ended =
+                outcome.lock_ended.or(overruns.belief.map(|it| Instant(it.at.0 - it.length.0)));
             outcome.write_overrun = outcome.write_overrun.max(length(overruns.write));
             // The scenario's own runs are not the search's, and are left out if their results are known.
             if candidate.world.is_seed {

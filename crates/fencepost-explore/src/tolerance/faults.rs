@@ -4,9 +4,9 @@
 //! times are free, and only of faults that `at` or `every` places: one that waits for an event or a message stays there.
 
 use super::{DRAWN_AS, Sizes};
-use crate::axis::Axis;
+use crate::axis::{Axis, server_machines};
 use crate::search::SearchTarget;
-use fencepost_model::{Fault, FaultKind, FaultParameter, Placement, Plan, PlannedFault, Span};
+use fencepost_model::{Fault, FaultKind, FaultParameter, Placement, Plan, PlannedFault, Span, Split, Target};
 use fencepost_scenario::PlanSeries;
 use fencepost_sweep::signed_size;
 use std::collections::BTreeMap;
@@ -165,6 +165,16 @@ impl RangedFault {
         let mut fault = self.largest.clone();
         resize(&mut fault.what, size);
         fault
+    }
+}
+
+/// Keeps a holder out of the side of a split that has all servers, where nothing would happen to it. Another client goes there.
+pub(super) fn part_from_servers(fault: &mut Fault, holder: &str, plan: &Plan) {
+    let Fault::Partition { who, split: Split::Shaped(_), .. } = fault else { return };
+    let servers = Vec::from_iter(server_machines(plan).map(|name| Target::Named(name.to_owned())));
+    let rival = plan.clients.iter().find(|client| client.name != holder).filter(|_| who.members() == servers);
+    if let Some(rival) = rival {
+        *who = Target::Group([servers, vec![Target::Named(rival.name.clone())]].concat());
     }
 }
 

@@ -14,8 +14,6 @@ use std::collections::BTreeSet;
 const LEADS: usize = 2;
 /// The number of rounds, each with a batch of tenures for each lead.
 const ROUNDS: u64 = 24;
-/// No further round begins after this many steps of the simulator.
-const STEPS: u64 = 1_000_000;
 
 /// The rounds of repetitions for one harm.
 pub(super) struct Luck {
@@ -25,8 +23,9 @@ pub(super) struct Luck {
 }
 
 impl Luck {
-    pub fn new(runner: &Runner<'_>) -> Luck {
-        Luck { round: 0, last_step: runner.steps + STEPS }
+    /// No further round begins after this many steps of the simulator.
+    pub fn new(runner: &Runner<'_>, steps: u64) -> Luck {
+        Luck { round: 0, last_step: runner.steps + steps }
     }
 
     /// The leads in tenures in which they have not been tried; `None` after the last round.

@@ -15,7 +15,7 @@
 //! | `twin.rs` | the runs that a fenced lock shares with its plain twin |
 //! | `survey/` | the list of candidates |
 //! | `luck.rs` | near misses in further tenures |
-//! | `narrow.rs` | the fewest faults, and the size from which they do harm |
+//! | `narrow/` | the fewest faults, and the size from which they do harm |
 
 mod candidate;
 mod ends;

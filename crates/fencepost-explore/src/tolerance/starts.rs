@@ -135,12 +135,9 @@ impl Turn {
 
     /// The holder's last few timers, at which it renews.
     pub fn last_timers(&self, run: &RunResult) -> Vec<Start> {
-        self.every_start(run)
-            .into_iter()
-            .rev()
-            .filter(|start| start.step.is_timer())
-            .take(LAST_TIMERS)
-            .collect()
+        let timers = self.every_start(run).into_iter().rev().filter(|start| start.step.is_timer());
+        let marked = |start: Start| Start { step: Step { is_after_timer: true, ..start.step }, ..start };
+        timers.take(LAST_TIMERS).map(marked).collect()
     }
 
     fn every_start(&self, run: &RunResult) -> Vec<Start> {

@@ -42,13 +42,17 @@ pub(super) enum Rivals {
     /// All ask at once. There are this many tenures before the last rival's.
     Racing(u32),
     Latecomer,
-    /// The scenario's clients ask again and again, so the victim of a fault comes back as a rival.
+    /// The scenario's clients ask again and again, so an earlier holder comes back as a rival, with its connections open.
     Crowd,
 }
 
 impl Rivals {
     fn tenures(self) -> u32 {
-        if let Rivals::Racing(tenures) = self { tenures } else { 1 }
+        match self {
+            Rivals::Racing(tenures) => tenures,
+            Rivals::Latecomer => 1,
+            Rivals::Crowd => 3,
+        }
     }
 }
 
@@ -233,7 +237,7 @@ impl Tenure {
     }
 }
 
-/// The first tenures of runs with all of the scenario's clients.
+/// Tenures of runs with all of the scenario's clients.
 pub(super) fn crowded_tenures(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
     let recipes = [Speed::Slowest, Speed::Uneven].map(|speed| (speed, Work::Longest, Rivals::Crowd));
     (0..).zip(recipes).map(|(seed, recipe)| record(runner, seed, recipe)).collect()
@@ -246,7 +250,7 @@ pub(super) fn further_tenure(
     number: u64,
 ) -> Result<Option<Rc<Tenure>>, String> {
     let speed = [speed, Speed::Uneven, Speed::Drawn][number as usize % 3];
-    let rivals = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Racing(3)][number as usize % 4];
+    let rivals = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd][number as usize % 4];
     let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
     let key = ((speed, work, rivals), number);
     if !runner.further_tenures.contains_key(&key) && !runner.is_over() {
@@ -301,7 +305,7 @@ fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
     let fixed = faults.fixed_in(&plan, &series);
     speed.apply_to(&mut plan);
     let workload = &mut plan.workload;
-    if workload.use_case() != Some(UseCase::Scheduler) {
+    if workload.use_case() != Some(UseCase::Scheduler) && rivals != Rivals::Crowd {
         workload.think = Distribution::constant(workload.think.min());
     }
     workload.hold = match work {
@@ -333,8 +337,13 @@ pub(super) fn draw_crowd(runner: &Runner<'_>, number: u64) -> (World, Vec<Planne
     let mut plan = target.fitted(Plan::clone(series.draw(seed)));
     let (extremes, hold) = (series.extreme_faults(seed), plan.workload.hold.clone());
     let is_chosen = |bit: u32| (number + 1) >> bit & 1 == 1;
-    if is_chosen(0) {
-        plan.faults.iter_mut().for_each(|fault| *fault = RangedFault::of(fault, &extremes).largest);
+    for fault in &mut plan.faults {
+        let ranged = RangedFault::of(fault, &extremes);
+        match (is_chosen(0), is_chosen(1) && is_chosen(4)) {
+            (true, _) => *fault = ranged.largest,
+            (false, true) => *fault = ranged.sized(ranged.range(Sizes::Written).0.max(1)),
+            (false, false) => {}
+        }
     }
     plan.workload.hold = match number % 3 {
         0 => Distribution::constant(hold.max()),

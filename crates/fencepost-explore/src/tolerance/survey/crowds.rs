@@ -5,7 +5,7 @@ use crate::tolerance::Sizes;
 use crate::tolerance::candidate::{BATCH, Candidate, World};
 use crate::tolerance::faults::{is_crash, resize, size_of};
 use crate::tolerance::tenures::{crowded_tenures, draw_crowd};
-use fencepost_model::{PlannedFault, Target, property_name};
+use fencepost_model::{PlannedFault, Span, Target, property_name};
 use fencepost_sweep::Harm;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -13,13 +13,17 @@ use std::sync::Arc;
 
 /// The number of runs with all of the scenario's clients. It grows with their number, because luck does.
 const CROWDS: RangeInclusive<u64> = 6..=48;
-/// Their number if luck decides: when they break what no aimed fault does, or when a
-/// replica takes over. Then the timers of all machines race each other.
+/// Their number if luck decides: when they break what no aimed fault does, or when a replica takes over. Then the timers
+/// of all machines race each other.
 const LUCKY_CROWDS: u64 = 240;
+/// The most steps of the simulator that those may take.
 const LUCKY_STEPS: u64 = 6_000_000;
-/// The steps of the simulator for further crowds, for each pair of rivals. They are run if the worst that has happened is
-/// an outage, or a living client that has lost its lock or its session.
+/// The steps for further crowds after a near miss, for each pair of rivals.
 const STEPS_PER_PAIR: u64 = 150_000;
+/// A near miss gets at least the steps of three clients.
+const FEW_PAIRS: u64 = 4;
+/// The steps for each pair if no run has even come near to harm.
+const QUIET_STEPS_PER_PAIR: u64 = 20_000;
 const MOST_CROWDS: u64 = 1_200;
 
 impl Surveyor<'_, '_> {
@@ -31,6 +35,7 @@ impl Surveyor<'_, '_> {
         }
         let is_real = self.runner.target.variant.kind.is_real();
         let pairs = if is_real { 0 } else { self.runner.stage.owners().saturating_sub(1).pow(2) };
+        let first_step = self.runner.steps;
         let aimed = self.broken_properties();
         let own = |seed: &u64| {
             let plan = self.runner.target.plan(*seed);
@@ -41,8 +46,6 @@ impl Surveyor<'_, '_> {
         self.add_crowds(pairs.clamp(*CROWDS.start(), *CROWDS.end()))?;
         let broken = self.broken_properties();
         let is_harmless = broken.iter().all(|property| Harm::of_property(property) >= Harm::Progress);
-        let is_near_miss = broken.contains(property_name::KEEPS_SERVING)
-            || self.runner.has_lost_lock && !self.strikes_holder_dead();
         if is_real {
             return Ok(());
         }
@@ -50,13 +53,24 @@ impl Surveyor<'_, '_> {
             // If no fault can be aimed, these runs are the whole search.
             let rounds = if self.runner.faults.groups.is_empty() { 3 } else { 1 };
             self.add_crowds_within(rounds * LUCKY_CROWDS, LUCKY_STEPS)?;
-        } else if is_harmless && is_near_miss {
+        } else if is_harmless && self.has_near_miss() {
             if self.runner.has_lost_lock {
                 self.aim_in_crowds()?;
             }
-            self.add_crowds_within(MOST_CROWDS, STEPS_PER_PAIR * pairs.max(4))?;
+            self.add_crowds_within(MOST_CROWDS, STEPS_PER_PAIR * pairs.max(FEW_PAIRS))?;
+        } else if is_harmless {
+            let used = self.runner.steps - first_step;
+            self.add_crowds_within(MOST_CROWDS, (QUIET_STEPS_PER_PAIR * pairs).saturating_sub(used))?;
         }
         Ok(())
+    }
+
+    /// Whether there was an outage, or a living client has lost its lock or its session.
+    fn has_near_miss(&self) -> bool {
+        let mut overruns = self.survey.overrunning.iter().filter_map(|it| self.runner.known(it));
+        self.broken_properties().contains(property_name::KEEPS_SERVING)
+            || overruns.any(|outcome| outcome.belief_overrun > Span::ZERO)
+            || self.runner.has_lost_lock && !self.strikes_holder_dead()
     }
 
     /// Begins each fault at each step of a holder that has all of the scenario's clients as rivals.

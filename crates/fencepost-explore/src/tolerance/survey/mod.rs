@@ -2,17 +2,16 @@
 //! story.
 
 mod crowds;
+mod near_misses;
 mod several_faults;
 
 use super::Sizes;
-use super::candidate::{Aim, Candidate, Outcome, Purpose, Runner};
+use super::candidate::{Aim, Candidate, Purpose, Runner};
 use super::ends::{End, digest};
-use super::faults::{RangedFault, is_crash, origin};
-use super::luck::{self, Luck};
+use super::faults::{RangedFault, is_crash, origin, part_from_servers};
 use super::starts::{PlaceSample, Start};
 use super::tenures::{Tenure, Tenures};
-use fencepost_model::{Gate, PlannedFault, Span, Target, property_name};
-use fencepost_sweep::Harm;
+use fencepost_model::{PlannedFault, Span, Target, property_name};
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -32,6 +31,8 @@ pub(super) struct Survey {
     pub watched: Vec<(Candidate, Option<u64>)>,
     /// The classes in which a fault of some size broke anything.
     pub harmful: BTreeSet<u64>,
+    /// The candidates in which a holder outlasted its lock.
+    pub overrunning: Vec<Candidate>,
     /// The runs with all of the scenario's clients, and with faults at their drawn times.
     pub crowds: Vec<Candidate>,
 }
@@ -206,95 +207,6 @@ impl Surveyor<'_, '_> {
         self.tenures.all.iter().find(|tenure| Arc::ptr_eq(&tenure.world, &candidate.world))
     }
 
-    /// Repeats the candidates that came nearest to damage in all tenures, because they may lack only luck.
-    fn near_misses(&mut self) -> Result<(), String> {
-        for (lead, class) in self.leads(|it| it.aim.is_some()) {
-            if self.has_damage() {
-                break;
-            }
-            let repeated = in_all_tenures(self.runner, self.tenures, &lead, self.sizes);
-            let kind = lead.faults.last().expect("a lead has a fault").what.kind();
-            let size = self.runner.size(&lead, kind).unwrap_or(0);
-            let same = repeated.iter().map(|it| (self.runner.resized(it, kind, size), class)).collect();
-            let same = self.affordable(same);
-            self.judge(same)?;
-            if !self.has_damage() && self.runner.known(&lead).is_some_and(|it| self.is_unguarded(it)) {
-                self.watch_and_end(repeated, true)?;
-            }
-        }
-        Ok(())
-    }
-
-    /// Moves each fault that outlasts a lease to the holder's last renewals, so that it is not told before it writes.
-    fn before_last_write(&mut self) -> Result<(), String> {
-        if self.has_damage() || !self.is_data_at_risk() {
-            return Ok(());
-        }
-        let loses_lock =
-            |it: &Candidate| self.runner.known(it).is_some_and(|it| it.belief_overrun > Span::ZERO);
-        let mut seen = BTreeSet::new();
-        let mut moved = Vec::new();
-        for (lead, class) in self.survey.watched.iter().filter(|(it, _)| loses_lock(it)) {
-            let (Some(tenure), Some(began), Some(aim)) = (self.tenure_of(lead), lead.began, &lead.aim) else {
-                continue;
-            };
-            if seen.insert((lead.key().0, aim.group, aim.step.phase)) {
-                let shifts = tenure.last_timers.iter().map(|timer| timer.at.0 as i64 - began.0 as i64);
-                moved.extend(shifts.filter_map(|by| Some((lead.shifted(by)?, *class))));
-            }
-        }
-        moved = self.affordable(moved);
-        self.judge(moved.clone())?;
-        let writes_late =
-            |it: &Candidate| self.runner.known(it).is_some_and(|it| it.write_overrun > Span::ZERO);
-        let nearest = Vec::from_iter(moved.into_iter().map(|(it, _)| it).filter(writes_late).take(LEADS));
-        if self.has_damage() { Ok(()) } else { self.watch_and_end(nearest, true) }
-    }
-
-    /// Repeats the candidates whose holders outlasted their locks in further tenures, until a rival gets in.
-    fn overruns(&mut self) -> Result<(), String> {
-        for harm in [Harm::Exclusion, Harm::Data] {
-            let is_wanted = |property: &str| Harm::of_property(property) == harm;
-            let is_at_risk = harm == Harm::Exclusion || self.is_data_at_risk();
-            let tried = self.tried.iter().map(|(candidate, _)| candidate).filter(|_| is_at_risk);
-            let leads = luck::near_misses(self.runner, tried, &is_wanted, Span::ZERO);
-            let mut luck = Luck::new(self.runner);
-            while !self.broken_properties().into_iter().any(is_wanted)
-                && let Some(round) = luck.next_round(self.runner, &leads)?
-            {
-                self.runner.run(&round, Purpose::Judge)?;
-                let fails = |it: &Candidate| self.runner.known(it).is_some_and(|it| !it.broken.is_empty());
-                self.survey.failing.extend(round.into_iter().filter(fails));
-            }
-        }
-        Ok(())
-    }
-
-    /// Whether a stale write could get past the gate, if there is one.
-    fn is_data_at_risk(&self) -> bool {
-        let has_bad_tokens = self.broken_properties().contains(property_name::FENCING);
-        self.is_open() || has_bad_tokens && !self.runner.target.variant.gate.checks_versions()
-    }
-
-    /// Whether no gate can be trusted to refuse a stale write.
-    fn is_open(&self) -> bool {
-        let variant = &self.runner.target.variant;
-        let is_open = variant.gate == Gate::None || variant.provider.is_some() || variant.is_planted();
-        is_open && !variant.gate.checks_versions()
-    }
-
-    fn broken_properties(&self) -> BTreeSet<&'static str> {
-        let outcomes = self.survey.failing.iter().filter_map(|candidate| self.runner.known(candidate));
-        outcomes.flat_map(|outcome| outcome.broken.keys().copied()).collect()
-    }
-
-    /// Whether nothing but the order of events has kept the data safe in this run.
-    fn is_unguarded(&self, outcome: &Outcome) -> bool {
-        let variant = &self.runner.target.variant;
-        let risk = if self.is_open() { Harm::Exclusion } else { Harm::Fencing };
-        outcome.worst().is_some_and(|worst| worst <= risk) && !variant.gate.checks_versions()
-    }
-
     fn judge(&mut self, candidates: Vec<(Candidate, Option<u64>)>) -> Result<(), String> {
         self.runner.run(&Vec::from_iter(candidates.iter().map(|(it, _)| it.clone())), Purpose::Judge)?;
         candidates.into_iter().for_each(|(candidate, class)| self.note(candidate, class));
@@ -305,6 +217,9 @@ impl Surveyor<'_, '_> {
         if self.runner.known(&candidate).is_some_and(|outcome| !outcome.broken.is_empty()) {
             self.survey.failing.push(candidate.clone());
             self.survey.harmful.extend(class);
+        }
+        if self.runner.known(&candidate).is_some_and(|outcome| outcome.overrun(&|_| true) > Span::ZERO) {
+            self.survey.overrunning.push(candidate.clone());
         }
         self.tried.push((candidate, class));
     }
@@ -355,6 +270,7 @@ fn strike(
     let client = runner.faults.axis.map(|_| tenure.client.as_str());
     let mut placed = start.place(fault.largest.clone(), client);
     placed.name = origin(&placed).to_owned();
+    part_from_servers(&mut placed.what, &tenure.client, &tenure.world.plan);
     let kind = placed.what.kind();
     let faults = [tenure.fixed_faults(sizes), vec![placed]].concat();
     let aim = Some(Aim { group, step: start.step.clone() });
@@ -384,7 +300,7 @@ pub(super) fn at_same_step(
     sizes: Sizes,
 ) -> Option<Candidate> {
     let Some(aim) = &lead.aim else {
-        return Some(Candidate::unaimed(tenure.world.clone(), tenure.fixed_faults(sizes)));
+        return Some(Candidate::unaimed(tenure.world.clone(), lead.faults.clone()));
     };
     let start = tenure.starts.iter().find(|start| start.step == aim.step)?;
     let (near, _) = by_involvement(&runner.faults.groups[aim.group], tenure);

@@ -3,30 +3,22 @@
 //! The interval is halved with one failing candidate. Then every other candidate that may do the harm is run at the safe
 //! size. If one fails there, it takes over.
 
+mod challenges;
+
 use super::candidate::{BATCH, Candidate, Purpose, Runner};
 use super::faults::{is_crash, origin, size_of};
-use super::luck::{self, Luck};
-use super::survey::{Survey, affordable, in_all_tenures};
+use super::survey::{Survey, affordable};
 use super::tenures::Tenures;
 use super::trial::broken_in;
 use super::{Limit, Question, Sizes};
 use fencepost_model::{Fault, FaultKind, Plan, PlannedFault, Quantity, Span, Standing};
 use fencepost_sweep::severity;
-use fencepost_sweep::store::is_safety;
 use std::collections::BTreeSet;
 
 /// The number of failing candidates from which faults are taken away, to find the fewest.
 const TRIMMED: usize = 4;
 /// The number of faults that are taken away one by one. Of more, halves are taken away first.
 const FEW_FAULTS: usize = 8;
-/// The number of crowds that are always run at a safe size.
-const FIRST_CROWDS: usize = 48;
-/// Further ones follow for this many steps of the simulator, unless the harm is only an outage.
-const CROWD_STEPS: u64 = 3_000_000;
-/// A change of a margin is noticeable if it exceeds the margin divided by this.
-const NOTICEABLE: u64 = 33;
-/// The start of a fault is moved by its size, divided by each of these.
-const SHIFTS: [i64; 4] = [2, 3, 6, 16];
 
 /// The distance between the safe and the failing size at which the halving ends.
 #[derive(Clone, Copy, Debug)]
@@ -188,22 +180,7 @@ impl Narrower<'_, '_> {
         let (breaks, lead) =
             known.iter().min_by_key(|(size, _)| size.abs_diff(limit)).expect("the lead has a size").clone();
         let mut edge = self.halved(Edge { safe: limit, breaks, lead }, kind, 1)?;
-        let (duels, crowds): (Vec<_>, Vec<_>) =
-            suspects.iter().cloned().partition(|it| it.world.recipe.is_some());
-        edge = self.confirmed(edge, limit, kind, &duels)?;
-        let last_step = self.runner.steps + if self.is_about_safety(&edge.lead) { CROWD_STEPS } else { 0 };
-        for crowds in crowds.chunks(FIRST_CROWDS) {
-            edge = self.confirmed(edge, limit, kind, crowds)?;
-            if self.runner.steps >= last_step {
-                break;
-            }
-        }
-        if self.runner.count(&edge.lead, kind) == 1 {
-            let elsewhere = in_all_tenures(self.runner, self.tenures, &edge.lead, self.question.sizes);
-            edge = self.confirmed(edge, limit, kind, &affordable(self.runner, elsewhere.clone()))?;
-            edge = self.with_luck(edge, limit, kind, &[suspects, &elsewhere].concat())?;
-            edge = self.with_other_starts(edge, limit, kind)?;
-        }
+        edge = self.challenged(edge, limit, kind, suspects)?;
         let is_on_safe_side =
             |size: u64| edge.safe != edge.breaks && size.abs_diff(limit) <= edge.safe.abs_diff(limit);
         assert!(!known.iter().any(|(size, _)| is_on_safe_side(*size)), "a failing run lies on the safe side");
@@ -211,77 +188,6 @@ impl Narrower<'_, '_> {
             Precision::TwoDigits => self.rounded(edge, kind),
             Precision::Within(_) => Ok(edge),
         }
-    }
-
-    fn is_about_safety(&self, lead: &Candidate) -> bool {
-        let mut broken = self.runner.known(lead).into_iter().flat_map(|outcome| outcome.broken.keys());
-        broken.any(|property| is_safety(property) && (self.question.harm)(property))
-    }
-
-    /// Begins the lead's last fault earlier and later, for as long as that moves the edge. Its best start can lie between
-    /// two steps, if its end has to meet one.
-    fn with_other_starts(&mut self, mut edge: Edge, limit: u64, kind: FaultKind) -> Result<Edge, String> {
-        while kind != FaultKind::Drift && !self.runner.target.variant.kind.is_real() {
-            let safe = edge.safe;
-            let shifts =
-                SHIFTS.into_iter().flat_map(|divisor| [-1, 1].map(|sign| sign * safe as i64 / divisor));
-            let moved = Vec::from_iter(shifts.filter_map(|by| edge.lead.shifted(by)));
-            edge = self.confirmed(edge, limit, kind, &moved)?;
-            if edge.safe == safe {
-                break;
-            }
-        }
-        Ok(edge)
-    }
-
-    /// Narrows further in other tenures, as long as luck could move the edge noticeably.
-    fn with_luck(
-        &mut self,
-        mut edge: Edge,
-        limit: u64,
-        kind: FaultKind,
-        suspects: &[Candidate],
-    ) -> Result<Edge, String> {
-        let mut luck = Luck::new(self.runner);
-        let mut is_first_round = true;
-        while edge.safe < edge.breaks && kind != FaultKind::Drift {
-            let noticeable = Span(edge.safe / NOTICEABLE);
-            let all = [&edge.lead].into_iter().chain(suspects);
-            let at_safe = Vec::from_iter(all.map(|it| self.runner.resized(it, kind, edge.safe)));
-            let mut leads = luck::near_misses(self.runner, &at_safe, self.question.harm, noticeable);
-            let is_cliff = self.is_cliff(&edge, kind);
-            if is_cliff {
-                leads.extend(at_safe.iter().find(|it| it.aim.is_some()).cloned());
-            }
-            let Some(round) = luck.next_round(self.runner, &leads)? else { break };
-            edge = self.confirmed(edge, limit, kind, &round)?;
-            // The rival may have to wait for something that is no matter of luck, such as a delay between two holders.
-            let may_be_sharp = std::mem::take(&mut is_first_round) && !is_cliff;
-            if may_be_sharp && self.all_fail(&round, kind, edge.breaks + noticeable.0)? {
-                break;
-            }
-        }
-        Ok(edge)
-    }
-
-    /// Whether the lead loses its lock at the edge in one leap. Then a single event sets the margin, such as a retry that
-    /// comes just in time, and in another tenure it may come too late.
-    fn is_cliff(&self, edge: &Edge, kind: FaultKind) -> bool {
-        let overrun = |size| {
-            let outcome = self.runner.known(&self.runner.resized(&edge.lead, kind, size));
-            outcome.map_or(0, |it| it.belief_overrun.0)
-        };
-        let gradual = edge.breaks - edge.safe + edge.safe / NOTICEABLE;
-        overrun(edge.breaks) > overrun(edge.safe) + gradual
-    }
-
-    fn all_fail(&mut self, candidates: &[Candidate], kind: FaultKind, size: u64) -> Result<bool, String> {
-        for candidate in candidates {
-            if !self.fails(&self.runner.resized(candidate, kind, size))? {
-                return Ok(false);
-            }
-        }
-        Ok(!candidates.is_empty())
     }
 
     /// Runs the suspects at the safe size, and narrows again with each that fails there.
