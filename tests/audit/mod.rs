@@ -115,6 +115,9 @@ fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
         "the partition begins between two steps"
     );
     assert!(matches!(safe(456, Harm::Data), Safe::From(0.04..)), "a longer crash begins earlier");
+    let answer = |number| Answer::of("drawn", &drawn(8, number).text());
+    assert_eq!(answer(478).worst, Some(Harm::Data), "a split parts the holder from the only server");
+    assert!(answer(884).safe_up_to() < Some(4.6), "the server wakes just after the lease has ended");
 }
 
 /// A plain lock reuses the runs of its fenced twin.
