@@ -184,10 +184,7 @@ impl Narrower<'_, '_> {
         let is_on_safe_side =
             |size: u64| edge.safe != edge.breaks && size.abs_diff(limit) <= edge.safe.abs_diff(limit);
         assert!(!known.iter().any(|(size, _)| is_on_safe_side(*size)), "a failing run lies on the safe side");
-        match self.question.precision {
-            Precision::TwoDigits => self.rounded(edge, kind),
-            Precision::Within(_) => Ok(edge),
-        }
+        self.rounded(edge, kind)
     }
 
     /// Runs the suspects at the safe size, and narrows again with each that fails there.
@@ -246,13 +243,18 @@ impl Narrower<'_, '_> {
 
     /// Moves the failing size away from the safe one to a whole unit, if the lead fails there too.
     fn rounded(&mut self, edge: Edge, kind: FaultKind) -> Result<Edge, String> {
-        let unit = unit(kind);
+        let unit = match self.question.precision {
+            Precision::TwoDigits => unit(kind),
+            Precision::Within(resolution) => resolution.clamp(1, unit(kind)),
+        };
         let breaks = match edge.safe < edge.breaks {
             true => edge.breaks.next_multiple_of(unit),
             false => edge.breaks - edge.breaks % unit,
         };
         let lead = self.runner.resized(&edge.lead, kind, breaks);
-        Ok(if edge.safe != edge.breaks && self.fails(&lead)? { Edge { breaks, lead, ..edge } } else { edge })
+        // A mark at which the lead fails has to stay on the failing side.
+        let can_move = edge.safe != edge.breaks && !self.question.marks.contains(&edge.breaks);
+        Ok(if can_move && self.fails(&lead)? { Edge { breaks, lead, ..edge } } else { edge })
     }
 
     fn limit(
