@@ -14,8 +14,9 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
             "`WAIT` counts copies and does not choose who is promoted: a replica without the key may be"
         }
     };
-    // With `WAIT`, an answer comes only after a replica has the key, which takes another round trip.
-    let trips = if settings.replicas.required_copies().is_some() { 2 } else { 1 };
+    // With `WAIT`, an answer comes only after a replica has the key, which takes another round trip. If the
+    // replica is just connecting, that takes a third.
+    let trips = if settings.replicas.required_copies().is_some() { 3 } else { 1 };
     let lease = lease(&settings.redis, inputs);
     let lease = LeaseTiming { acquire_round_trips: trips, renewal_round_trips: trips, ..lease };
     let mut tolerances = lease.tolerances();
