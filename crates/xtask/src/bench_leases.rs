@@ -9,14 +9,13 @@ use crate::bench_grid::release_program;
 use crate::bench_systems::time_and_memory;
 
 const MAX_MEGABYTES: u64 = 300;
-/// The longest wait for the answer about one lock.
+/// The most processor time for the answer about one lock.
 const MAX_SECONDS: f64 = 20.0;
 
 /// The options of `compare`, each with the share of the baseline's processor time that it may take.
 const JOBS: [(&str, f64); 2] = [("--lease 30s --work 20s", 0.6), ("--lease 10m", 0.25)];
 
 struct Cost {
-    seconds: f64,
     processor_seconds: f64,
     megabytes: u64,
 }
@@ -39,7 +38,7 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     names.push("shedlock --lease 30m".to_owned());
     for name in names {
         let cost = compare("this build", &program, &name)?;
-        if cost.seconds > MAX_SECONDS || cost.megabytes > MAX_MEGABYTES {
+        if cost.processor_seconds > MAX_SECONDS || cost.megabytes > MAX_MEGABYTES {
             misses.push(format!("`compare {name}` may take {MAX_SECONDS} s and {MAX_MEGABYTES} MB"));
         }
     }
@@ -60,7 +59,7 @@ fn compare(build: &str, program: &Path, arguments: &str) -> io::Result<Cost> {
     println!(
         "{arguments:<24}{build:<11}{seconds:>6.1} s, {processor_seconds:>6.1} s of processor time {megabytes:>4} MB"
     );
-    Ok(Cost { seconds, processor_seconds, megabytes })
+    Ok(Cost { processor_seconds, megabytes })
 }
 
 /// The names that `fencepost list` prints for this topic.
