@@ -1,8 +1,7 @@
 //! Holds the grid's answers for drawn settings against answers that do not come from its search.
 //!
 //! `AUDIT_SEED` draws other settings, and `AUDIT_FROM` and `AUDIT_TO` select some by their numbers, or `AUDIT_ONLY` with a list.
-//! `AUDIT_PROGRAM` names
-//! another build of fencepost to ask.
+//! `AUDIT_PROGRAM` names another build of fencepost to ask.
 
 mod agreement;
 mod answer;
@@ -102,6 +101,13 @@ fn the_search_finds_failures_that_need_exact_times() {
     assert!(answer(wide).worst.is_some(), "only a split that is shorter than the lease does harm");
 }
 
+/// Plain runs lose an update in about one run of 200. `docs/limits.md` names this miss.
+#[test]
+#[ignore = "needs --long"]
+fn the_search_finds_the_update_that_quorum_loses_in_a_short_partition() {
+    assert_eq!(Answer::of("drawn", &drawn(2, 778).text()).worst, Some(Harm::Data));
+}
+
 /// Plain runs have shown each of these harms, at these sizes.
 #[test]
 fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
@@ -117,7 +123,8 @@ fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
     assert!(matches!(safe(456, Harm::Data), Safe::From(0.04..)), "a longer crash begins earlier");
     let answer = |number| Answer::of("drawn", &drawn(8, number).text());
     assert_eq!(answer(478).worst, Some(Harm::Data), "a split parts the holder from the only server");
-    assert!(answer(884).safe_up_to() < Some(4.6), "the server wakes just after the lease has ended");
+    let is_small = answer(884).safe_up_to().is_some_and(|safe| safe < 4.6);
+    assert!(is_small, "the server wakes just after the lease has ended");
 }
 
 /// A plain lock reuses the runs of its fenced twin.
