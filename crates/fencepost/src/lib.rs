@@ -82,13 +82,10 @@ mod typed_command;
 
 // These are the modules of the other crates, each with its old names added.
 pub use compat::*;
-pub use fencepost_catalogue::{catalogue, paxos};
-pub use fencepost_explore::detection;
+pub use fencepost_catalogue::catalogue;
 pub use fencepost_explore::{
     ComparedLocks, LockComparison, LockDifference, Shrunk, ViolationSignature, replay, shrink, shrink_found,
 };
-#[cfg(feature = "full")]
-pub use fencepost_history as history;
 pub use fencepost_sweep::exact_interval;
 pub use fencepost_sweep::{
     Catalogue, Exit, PropertyResult, Refused, ReplayError, Replayed, Row, RunEvent, RunRequest,

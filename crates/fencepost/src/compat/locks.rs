@@ -1,8 +1,8 @@
-//! The old names in the locks, stores and workloads that ship.
+//! The names in the locks, stores and workloads that ship.
 
 /// See [`fencepost_catalogue::naive`].
 pub mod naive {
-    pub use fencepost_catalogue::naive::*;
+    pub use fencepost_catalogue::naive::{DESCRIPTOR, NaiveLock, NaiveSettings, VoteMethod, shipped};
 
     renamed! {
         Write => VoteMethod;
@@ -37,7 +37,7 @@ pub mod naive {
 
 #[deprecated = "use `paxos`"]
 pub mod quorum {
-    pub use fencepost_catalogue::paxos::*;
+    pub use crate::paxos::*;
 
     renamed! {
         Defect => PaxosDefect;
@@ -49,7 +49,10 @@ pub mod quorum {
 
 /// See [`fencepost_catalogue::raft`].
 pub mod raft {
-    pub use fencepost_catalogue::raft::*;
+    pub use fencepost_catalogue::raft::{
+        DESCRIPTOR, Deadline, HolderQuery, LockTable, LockView, RaftCommand, RaftDefect, RaftLock, RaftLog,
+        RaftOutcome, RaftProof, RaftSettings, ReplicatedState, TurnWatch, service, shipped, system,
+    };
 
     renamed! {
         Command => RaftCommand;
@@ -64,7 +67,10 @@ pub mod raft {
 
 /// See [`fencepost_catalogue::redis`].
 pub mod redis {
-    pub use fencepost_catalogue::redis::*;
+    pub use fencepost_catalogue::redis::{
+        DESCRIPTOR, FailedRenewal, Keys, RedisDefect, RedisLock, RedisProof, RedisSettings, WaitBy, shipped,
+        system,
+    };
 
     renamed! {
         Defect => RedisDefect;
@@ -77,7 +83,9 @@ pub mod redis {
 
 /// See [`fencepost_catalogue::redis_failover`].
 pub mod redis_failover {
-    pub use fencepost_catalogue::redis_failover::*;
+    pub use fencepost_catalogue::redis_failover::{
+        DESCRIPTOR, FailoverSettings, PromotedBy, ReplicaSettings, shipped, system,
+    };
 
     renamed! {
         Promotion => PromotedBy;
@@ -89,7 +97,10 @@ pub mod redis_failover {
 
 /// See [`fencepost_catalogue::redlock`].
 pub mod redlock {
-    pub use fencepost_catalogue::redlock::*;
+    pub use fencepost_catalogue::redlock::{
+        DESCRIPTOR, NodePersistence, RedlockDefect, RedlockLock, RedlockProof, RedlockSettings, RequestOrder,
+        shipped, system,
+    };
 
     renamed! {
         Defect => RedlockDefect;
@@ -104,10 +115,18 @@ pub mod redlock {
 
 /// See [`fencepost_catalogue::stores`].
 pub mod stores {
-    pub use fencepost_catalogue::stores::*;
+    pub use fencepost_catalogue::stores::Purpose;
 
     pub mod kv {
-        pub use fencepost_catalogue::stores::kv::*;
+        pub use fencepost_catalogue::stores::kv::{
+            Answer, CleanUp, Command, Entry, Eviction, KeyLimit, KeyState, KeyValue, Keyspace, KvServer,
+            Pace, Persistence, PubSub, RequiredCopies, Script, SimKeyValue, SimSubscription,
+            SubscriptionConnection, SubscriptionRequest,
+        };
+        #[doc(hidden)]
+        pub use fencepost_catalogue::stores::kv::{
+            FailoverClient, FailoverGroup, LuaArgument, LuaCall, text_of, value_of,
+        };
 
         renamed! {
             Row => KeyState;
@@ -121,7 +140,9 @@ pub mod stores {
         pub use fencepost_catalogue::stores::kv::SubscriptionConnection as Line;
 
         pub mod failover {
-            pub use fencepost_catalogue::stores::kv::failover::*;
+            pub use fencepost_catalogue::stores::kv::failover::{
+                FailoverManager, FailoverTimes, Sentinel, SentinelSettings, SimFailoverKeyValue,
+            };
 
             renamed! {
                 Manager => FailoverManager;
@@ -132,7 +153,10 @@ pub mod stores {
     }
 
     pub mod log {
-        pub use fencepost_catalogue::stores::log::*;
+        pub use fencepost_catalogue::stores::log::{
+            AppliedEntry, CommandId, CommandOutcome, LogAnswer, LogClient, LogDefects, LogRequest, LogServer,
+            LogSettings, Members, PendingCommand, Proposal, ReadMode, SimMembers, StateMachine,
+        };
 
         renamed! {
             Answer<A, V> => LogAnswer;
@@ -148,10 +172,21 @@ pub mod stores {
         #[doc(hidden)]
         #[deprecated = "use `StateMachine`"]
         pub use fencepost_catalogue::stores::log::StateMachine as Machine;
+
+        /// See [`fencepost_catalogue::stores::log::properties`].
+        pub mod properties {
+            pub use fencepost_catalogue::stores::log::properties::{
+                ELECTION_SAFETY, ElectionSafety, LEADER_COMPLETENESS, LOG_MATCHING, LeaderCompleteness,
+                LogMatching, NAMES, STATE_MACHINE_SAFETY, StateMachineSafety, all,
+            };
+        }
     }
 
     pub mod register {
-        pub use fencepost_catalogue::stores::register::*;
+        pub use fencepost_catalogue::stores::register::{
+            AcceptedVersion, Acceptor, Ballot, BallotCheck, RegisterAnswer, RegisterRequest, RegisterServer,
+            RegisterState, Registers, SimRegisters, SyncPolicy, Version,
+        };
 
         renamed! {
             Ballots => BallotCheck;
@@ -162,11 +197,56 @@ pub mod stores {
             Accepted => AcceptedVersion;
         }
     }
+
+    /// See [`fencepost_catalogue::stores::consul`].
+    pub mod consul {
+        pub use fencepost_catalogue::stores::consul::{
+            ConsulAnswer, ConsulCommand, ConsulDeadline, ConsulFolder, ConsulKey, ConsulQuery,
+            ConsulSessionId, ConsulState, ConsulView, KeyChange, SessionOptions,
+        };
+    }
+
+    /// See [`fencepost_catalogue::stores::etcd`].
+    pub mod etcd {
+        pub use fencepost_catalogue::stores::etcd::{
+            EtcdAnswer, EtcdCommand, EtcdKey, EtcdKeyspace, EtcdQuery, EtcdTransaction, EtcdView,
+            KeyCondition, KeyDeletion, KeyOperation, KeySelection, LeaseId, Revision,
+        };
+    }
+
+    /// See [`fencepost_catalogue::stores::files`].
+    pub mod files {
+        pub use fencepost_catalogue::stores::files::Mount;
+    }
+
+    /// See [`fencepost_catalogue::stores::kubernetes`].
+    pub mod kubernetes {
+        pub use fencepost_catalogue::stores::kubernetes::{
+            LeaseAnswer, LeaseObject, LeaseObjects, LeaseQuery, LeaseRecord, LeaseUpdate,
+        };
+    }
+
+    /// See [`fencepost_catalogue::stores::sql`].
+    pub mod sql {
+        pub use fencepost_catalogue::stores::sql::{
+            Dialect, Isolation, LockScope, NamedLock, PoolMode, RowCondition, RowStatement, RowValues,
+            RowWrites, SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRow, SqlRules, SqlSessionId,
+            SqlSettings, SqlTime, StandbyMode, Statement,
+        };
+    }
+
+    /// See [`fencepost_catalogue::stores::zookeeper`].
+    pub mod zookeeper {
+        pub use fencepost_catalogue::stores::zookeeper::{
+            NodePath, RequestId, Tree, Znode, ZooKeeperAnswer, ZooKeeperCommand, ZooKeeperQuery,
+            ZooKeeperSessionId, ZooKeeperView, Zxid,
+        };
+    }
 }
 
 /// See [`fencepost_catalogue::workloads`].
 pub mod workloads {
-    pub use fencepost_catalogue::workloads::*;
+    pub use fencepost_catalogue::workloads::{BASIC, BasicWorkload, UseCaseWorkload};
 
     #[deprecated = "use `BASIC`"]
     #[allow(non_upper_case_globals, reason = "it was a unit struct")]
@@ -198,4 +278,11 @@ pub trait SystemOf {
 
 impl<F> SystemOf for F {
     type System = fencepost_catalogue::ExternalSystem;
+}
+
+/// See [`fencepost_catalogue::paxos`].
+pub mod paxos {
+    pub use fencepost_catalogue::paxos::{
+        DESCRIPTOR, PaxosDefect, PaxosLock, PaxosProof, PaxosSettings, shipped, system,
+    };
 }

@@ -1,4 +1,4 @@
-//! The names that release db900f8 exported. `docs/compatibility.md` has the promises, and the few upgrade steps.
+//! The public modules, with the old names of release db900f8. `docs/compatibility.md` has the promises, and the few upgrade steps.
 //!
 //! | old names of | are in |
 //! |---|---|
@@ -7,7 +7,8 @@
 //! | trait methods, and variants with named fields | the trait or enum itself, marked `#[deprecated]` |
 //! | locks, scenarios, keys, flags, terms and JSON fields | `fencepost_model::compat` |
 //!
-//! Each module here re-exports all of the real one, adds the old names, and is exported in its place.
+//! Each module here lists the names that it takes from the real one, and adds the old names. A listed name is
+//! promised for ever, so a new `pub` item of another crate is exported only once somebody adds it here.
 
 #![allow(deprecated, reason = "the old names refer to each other")]
 
@@ -21,8 +22,9 @@ macro_rules! renamed {
 }
 
 mod locks;
+mod reports;
 mod results;
 mod root;
 mod simulation;
 
-pub use {locks::*, results::*, root::*, simulation::*};
+pub use {locks::*, reports::*, results::*, root::*, simulation::*};

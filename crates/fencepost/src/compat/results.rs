@@ -1,8 +1,14 @@
-//! The old names in searches, advice, stored runs and reports.
+//! The names in searches, advice, stored runs and reports.
 
 /// See [`fencepost_advise::advise`].
 pub mod advise {
-    pub use fencepost_advise::advise::*;
+    pub use fencepost_advise::advise::{
+        AdviceResult, AdviseOptions, Agreement, BaselineFigures, ExpectedLoss, HazardFrequency,
+        HazardOutcome, HazardResult, Headroom, HeadroomLoss, HeadroomLossReason, LongWork, MeasuredTolerance,
+        MissingFigure, OptionDifference, PlaceSample, Proposal, Remedy, SuggestedChange, ToleranceCell,
+        ToleranceDoubt, ToleranceMap, TwoHolders, advise, amount, changes, deployment, environment_key,
+        formula, headroom_losses, may_idle_out, sweep,
+    };
     use fencepost_scenario::Advice;
 
     renamed! {
@@ -32,7 +38,12 @@ pub mod advise {
 
 /// See [`fencepost_explore::margin`].
 pub mod margin {
-    pub use fencepost_explore::margin::*;
+    #[doc(hidden)]
+    pub use fencepost_explore::margin::numbered;
+    pub use fencepost_explore::margin::{
+        Axis, ClaimedTolerance, FailingRun, Margin, MarginOptions, MarginProgress, PropertyThreshold, Rate,
+        ThresholdPattern, margin, rates,
+    };
     use fencepost_explore::search::SearchTarget;
     use fencepost_model::StopFlag;
 
@@ -58,7 +69,9 @@ pub mod margin {
 
 /// See [`fencepost_explore::necessary`].
 pub mod necessary {
-    pub use fencepost_explore::necessary::*;
+    pub use fencepost_explore::necessary::{
+        AssumptionResult, FaultNeed, Matrix, Necessary, Necessity, matrix, necessary,
+    };
     use fencepost_explore::search::{SearchProgress, SearchTarget};
     use fencepost_model::StopFlag;
 
@@ -82,7 +95,9 @@ pub mod necessary {
 /// See [`fencepost_advise::remedies`].
 pub mod remedies {
     use fencepost_advise::advise::HazardOutcome;
-    pub use fencepost_advise::remedies::*;
+    pub use fencepost_advise::remedies::{
+        CROWD, REPORTED_PROPERTIES, Remedies, RemedyChange, RemedyResult, StressRuns, WorkCost, remedies,
+    };
 
     renamed! {
         Change => RemedyChange;
@@ -98,7 +113,11 @@ pub mod remedies {
 
 /// See [`fencepost_explore::search`].
 pub mod search {
-    pub use fencepost_explore::search::*;
+    pub use fencepost_explore::search::{
+        Deviation, FoundViolation, NamedPlace, NamedPlaces, PartialStrategy, PlaceScope, RandomStrategy,
+        ResumedSearch, SearchEnd, SearchFindings, SearchOptions, SearchProgress, SearchState, SearchTarget,
+        StateError, Strategy, SystematicOptions, SystematicStrategy, search,
+    };
 
     renamed! {
         Field<'a> => SearchTarget;
@@ -114,7 +133,17 @@ pub mod search {
 /// See [`fencepost_sweep::store`].
 pub mod store {
     use fencepost_sweep::Refused;
-    pub use fencepost_sweep::store::*;
+    pub use fencepost_sweep::store::{
+        BreakLevel, CaseHead, ChangeKind, Comparison, CountedSweep, Finished, HISTORY_FILE, Head, KEEP,
+        KeepReason, LANES_FILE, LATEST, MeasurementScope, MissingRuns, PLAN_FILE, PropertyChange, Pruning,
+        REPORTS, RUN_FILE, RUNS_FILE, ReportFolder, RowCounter, RowHead, SCENARIO_FILE, STORE_FORMAT,
+        STORY_FILE, ScenarioHead, Store, StoredExample, StoredExpect, StoredFault, StoredJob, StoredMargin,
+        StoredProperty, StoredRequest, StoredRow, StoredRun, StoredRuns, StoredSearch, StoredStanding,
+        StoredSweep, StoredUnclear, StoredViolation, TextRenderer, find, folder_name, is_safety,
+        list_stored_runs, merge, open_parts, point_latest, pruning,
+    };
+    #[doc(hidden)]
+    pub use fencepost_sweep::store::{case_head, is_case, quoted};
     use std::path::Path;
 
     renamed! {
@@ -142,17 +171,30 @@ pub mod store {
 
     #[deprecated = "use `store::files`"]
     pub mod form {
-        pub use fencepost_sweep::store::files::*;
+        pub use fencepost_sweep::store::files::quoted;
+        pub use fencepost_sweep::store::files::{
+            CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault,
+            StoredJob, StoredRequest, StoredRun, StoredUnclear, StoredViolation, case_folder,
+        };
 
         renamed! {
             Asked => StoredRequest;
         }
     }
+
+    /// See [`fencepost_sweep::store::files`].
+    pub mod files {
+        pub use fencepost_sweep::store::files::quoted;
+        pub use fencepost_sweep::store::files::{
+            CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault,
+            StoredJob, StoredRequest, StoredRun, StoredUnclear, StoredViolation, case_folder,
+        };
+    }
 }
 
 #[deprecated = "use `detection`"]
 pub mod teeth {
-    pub use fencepost_explore::detection::*;
+    pub use crate::detection::*;
     use fencepost_explore::search::{SearchProgress, SearchTarget};
     use fencepost_model::StopFlag;
 
@@ -176,217 +218,10 @@ pub mod teeth {
     }
 }
 
-/// See [`fencepost_report`].
-pub mod report {
-    pub use fencepost_report::*;
-
-    renamed! {
-        Label => PlacedText;
-        PictureDetail => PictureOptions;
-        ReplayDetail => ReplayOptions;
-        Strip<'a> => HistoryDiagram;
-        Detail => Verbosity;
-        Table => SweepReport;
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `StoredTextRenderer`"]
-    pub use fencepost_report::StoredTextRenderer as Sentences;
-
-    #[deprecated = "use `picture`"]
-    pub fn svg(replayed: &crate::Replayed, options: &PictureOptions) -> String {
-        picture(replayed, options).svg
-    }
-
-    pub mod advice {
-        use fencepost_advise::advise::{AdviceResult, HazardResult};
-        pub use fencepost_report::advice::*;
-        use fencepost_scenario::Advice;
-        use serde_json::Value;
-
-        renamed! {
-            Beside<'a> => PageExtras;
-        }
-
-        #[deprecated = "use `headroom`"]
-        pub fn room(row: &HazardResult) -> String {
-            headroom(row)
-        }
-
-        #[deprecated = "use `tolerance`"]
-        pub fn stands(row: &HazardResult) -> String {
-            tolerance(row)
-        }
-
-        #[deprecated = "use `describe`"]
-        pub fn told(advice: &Advice, advised: &AdviceResult) -> String {
-            describe(advice, advised)
-        }
-
-        #[deprecated = "use `to_json`"]
-        pub fn value(advice: &Advice, advised: &AdviceResult) -> Value {
-            to_json(advice, advised)
-        }
-    }
-
-    pub mod ci {
-        pub use fencepost_report::ci::*;
-        use fencepost_sweep::store::{Comparison, StoredRow};
-
-        renamed! {
-            Finding => CiFinding;
-        }
-
-        #[deprecated = "use `regression_annotations`"]
-        pub fn worse(
-            comparison: &Comparison,
-            rows: &[StoredRow],
-            file: &dyn Fn(&str) -> Option<String>,
-        ) -> String {
-            regression_annotations(comparison, rows, file)
-        }
-    }
-
-    pub mod margin {
-        use fencepost_explore::margin::{Axis, Margin, MarginProgress};
-        pub use fencepost_report::margin::*;
-        use serde_json::Value;
-
-        #[deprecated = "use `to_text`"]
-        pub fn told(name: &str, margin: &Margin) -> String {
-            to_text(name, margin)
-        }
-
-        #[deprecated = "use `progress_line`"]
-        pub fn line(axis: Axis, progress: &MarginProgress) -> String {
-            progress_line(axis, progress)
-        }
-
-        #[deprecated = "use `to_json`"]
-        pub fn value(name: &str, margin: &Margin) -> Value {
-            to_json(name, margin)
-        }
-    }
-
-    pub mod necessary {
-        use fencepost_explore::necessary::{Matrix, Necessary};
-        pub use fencepost_report::necessary::*;
-        use serde_json::Value;
-
-        #[deprecated = "use `to_text`"]
-        pub fn told(case: &str, necessary: &Necessary) -> String {
-            to_text(case, necessary)
-        }
-
-        #[deprecated = "use `to_json`"]
-        pub fn value(name: &str, matrix: &Matrix) -> Value {
-            to_json(name, matrix)
-        }
-    }
-
-    pub mod page {
-        pub use fencepost_report::page::*;
-
-        renamed! {
-            Reading => LoadedRun;
-            Sheets => DataSheets;
-        }
-    }
-
-    pub mod remedies {
-        use fencepost_advise::advise::AdviceResult;
-        use fencepost_advise::remedies::Remedies;
-        pub use fencepost_report::remedies::*;
-        use fencepost_scenario::Advice;
-        use serde_json::Value;
-
-        #[deprecated = "use `describe`"]
-        pub fn told(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) -> String {
-            describe(advice, advised, remedies)
-        }
-
-        #[deprecated = "use `to_json`"]
-        pub fn value(advice: &Advice, remedies: &Remedies) -> Value {
-            to_json(advice, remedies)
-        }
-    }
-
-    pub mod search {
-        use fencepost_explore::search::{SearchEnd, SearchProgress, SearchTarget, Strategy};
-        pub use fencepost_report::search::*;
-        use serde_json::Value;
-
-        #[deprecated = "use `start_text`"]
-        pub fn begun(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String {
-            start_text(target, strategy)
-        }
-
-        #[deprecated = "use `progress_line`"]
-        pub fn line(progress: &SearchProgress, runs_per_second: u64) -> String {
-            progress_line(progress, runs_per_second)
-        }
-
-        #[deprecated = "use `end_text`"]
-        pub fn ended(
-            target: &SearchTarget<'_>,
-            strategy: &dyn Strategy,
-            end: SearchEnd,
-            progress: &SearchProgress,
-        ) -> String {
-            end_text(target, strategy, end, progress)
-        }
-
-        #[deprecated = "use `to_json`"]
-        pub fn value(
-            target: &SearchTarget<'_>,
-            strategy: &dyn Strategy,
-            end: SearchEnd,
-            progress: &SearchProgress,
-        ) -> Value {
-            to_json(target, strategy, end, progress)
-        }
-    }
-
-    pub mod sentence {
-        pub use fencepost_report::sentence::*;
-
-        #[deprecated = "format each `Exceeded`"]
-        pub fn assumptions(exceeded: &[fencepost_model::Exceeded]) -> String {
-            super::formatting::distinct(exceeded.iter().map(ToString::to_string)).join("; ")
-        }
-    }
-
-    pub mod shrunk {
-        use fencepost_explore::Shrunk;
-        pub use fencepost_report::shrunk::*;
-
-        #[deprecated = "use `to_text`"]
-        pub fn told(shrunk: &Shrunk) -> String {
-            to_text(shrunk)
-        }
-
-        #[deprecated = "use `scenario_file`"]
-        pub fn file(shrunk: &Shrunk) -> String {
-            scenario_file(shrunk)
-        }
-    }
-
-    #[deprecated = "use `report::detection`"]
-    pub mod teeth {
-        pub use fencepost_report::detection::*;
-
-        renamed! {
-            Teeth => DetectionResults;
-            TeethHead => DetectionHead;
-            Tooth => DefectResult;
-            ToothColumn => StrategyResult;
-        }
-    }
-
-    pub mod width {
-        pub use fencepost_report::width::*;
-
-        #[deprecated = "use `TEXT`"]
-        pub const DEFAULT: usize = TEXT;
-    }
+/// See [`fencepost_explore::detection`].
+pub mod detection {
+    pub use fencepost_explore::detection::{
+        AttemptLimits, DetectionMethod, DetectionResult, PlantedDefect, false_alarms, planted,
+        search_for_defect,
+    };
 }

@@ -1,8 +1,14 @@
-//! The old names in the modules with which locks, servers and properties are written.
+//! The names in the modules with which locks, servers and properties are written.
 
 /// See [`fencepost_check`].
 pub mod check {
-    pub use fencepost_check::*;
+    #[doc(hidden)]
+    pub use fencepost_check::compat;
+    pub use fencepost_check::{
+        Belief, BeliefPeriod, EventSource, Findings, Judge, LockState, Needs, NodeIncidents, NodePromise,
+        NodeRoles, PromisePeriod, Promises, Properties, Property, Rules, RunEnd, Tenure, TenurePeriod,
+        Timeline,
+    };
 
     renamed! {
         End => RunEnd;
@@ -16,7 +22,7 @@ pub mod check {
     #[cfg(feature = "full")]
     #[deprecated = "use `history`"]
     pub mod history {
-        pub use fencepost_history::*;
+        pub use crate::history::*;
 
         renamed! {
             Event => HistoryEvent;
@@ -41,14 +47,14 @@ pub mod check {
         pub use fencepost_history::HistoryOwnerId as WhoId;
 
         pub mod judge {
-            pub use fencepost_history::judge::*;
+            pub use crate::history::judge::*;
 
             renamed! {
                 Examiner => HistoryJudge;
             }
 
             pub mod flaw {
-                pub use fencepost_history::judge::flaw::*;
+                pub use crate::history::judge::flaw::*;
 
                 #[doc(hidden)]
                 #[deprecated = "use `FlawChoice`"]
@@ -61,7 +67,7 @@ pub mod check {
         }
 
         pub mod read {
-            pub use fencepost_history::read::*;
+            pub use crate::history::read::*;
 
             renamed! {
                 Refusal => ReadError;
@@ -88,7 +94,10 @@ pub mod check {
     }
 
     pub mod measure {
-        pub use fencepost_check::measure::*;
+        pub use fencepost_check::measure::{
+            ContentionMetrics, Death, GrantTaken, Histogram, Measures, MonitoredLock, Recovery, TimeShares,
+            Victim, Window, fairness_ppm,
+        };
 
         renamed! {
             Bereft => Victim;
@@ -96,7 +105,14 @@ pub mod check {
     }
 
     pub mod property {
-        pub use fencepost_check::property::*;
+        #[doc(hidden)]
+        pub use fencepost_check::property::CallerLimits;
+        pub use fencepost_check::property::{
+            Available, BoundedHold, Capacity, Complete, DeadlockFree, EventSource, ExclusiveBelief,
+            ExclusiveEffect, ExclusiveGrant, Fair, Fencing, Invariant, KeepsRenewing, KeepsServing,
+            LeaseExpires, NoLostUpdate, Ownership, Progress, Properties, Property, Reentrant, RunEnd,
+            StableRead, Truthful, UsableLease, WellBehaved,
+        };
 
         renamed! {
             End => RunEnd;
@@ -108,12 +124,31 @@ pub mod check {
         pub fn properties() -> Vec<Box<dyn Property>> {
             Properties::built_in_boxed()
         }
+
+        /// See [`fencepost_check::property::log`].
+        pub mod log {
+            pub use fencepost_check::property::log::{
+                ELECTION_SAFETY, ElectionSafety, LEADER_COMPLETENESS, LOG_MATCHING, LeaderCompleteness,
+                LogMatching, NAMES, STATE_MACHINE_SAFETY, StateMachineSafety, all,
+            };
+        }
+    }
+
+    /// See [`fencepost_check::export`].
+    pub mod export {
+        pub use fencepost_check::export::{edn, lines};
     }
 }
 
 /// See [`fencepost_lock`].
 pub mod lock {
-    pub use fencepost_lock::*;
+    pub use fencepost_lock::{
+        AcquireError, AcquireRequest, Acquired, AnyLock, AnyProof, CheckResult, Decision, DrawnTime, Either,
+        Env, EnvRng, ErasedLock, Extended, Grant, Guard, Lease, LeaseChange, LocalBoxFuture, Lock, LockLost,
+        Notify, ObservedEnv, Owner, Receiver, ReentryResult, Released, Reply, Resource, ResourceOperation,
+        ResourceReply, ResourceRequest, ResourceResult, Sender, Status, TaskHandle, Ticket, Transaction,
+        TransactionId, Workload, channel, join_all, probe, race, timeout,
+    };
 
     renamed! {
         Draw => DrawnTime;
@@ -135,7 +170,28 @@ pub mod lock {
 
 /// See [`fencepost_model`].
 pub mod model {
-    pub use fencepost_model::*;
+    pub use fencepost_model::{
+        Access, AfterOutage, Alternative, Assumption, BeliefEnd, Bound, Bounds, Budget, Call, CallerFlaw,
+        CaseId, Cause, Claim, ClaimContext, ClientEvent, ClientPlan, Commit, DamageWording, DefectSpec,
+        Descriptor, Digest, Direction, DiskPlan, Distribution, Disturbance, DrawKey, DrawParameters,
+        DrawPurpose, EndOfRun, EndReason, Event, EventKind, Evidence, Exceeded, Fault, FaultEnd, FaultFacts,
+        FaultId, FaultImpact, FaultKind, FaultParameter, FaultScope, Features, Finding, GENERATOR, Gate,
+        Hazard, Impairment, Instant, Judgement, LeaseFlaw, LockEntry, LockId, LockKind, LogChange,
+        MachineEntry, MachineId, MachinePlan, MachineSpec, MakeValue, MappedSettings, Mode, Mono,
+        NetworkPlan, NodeId, OlderDefaults, OpTag, OptionConflict, Origin, OutageCause, Outcome, OwnerEntry,
+        OwnerId, PLAN_FORMAT, PacketFault, PartitionShape, Placement, Plan, PlannedFault, Point, PointKind,
+        Preset, PresetOption, ProcessEntry, ProcessId, ProcessRole, ProgramFailure, PropertyReport,
+        ProtocolFlaw, Quantity, Refusal, ResourceEvent, Roster, RowChange, ServerReport, ServerReports,
+        ServiceLevel, SettingKind, SettingSpec, SettingValue, Settings, ShownAs, Site, Slot, Span, Split,
+        Standing, StopFlag, StoreEvent, StoreValue, Struck, Target, TenureEvent, TenureId, Token, Tolerance,
+        ToleranceContext, ToleratedAmount, TraceEvent, Trigger, TriggerEvent, UnclearReason, UnusedSettings,
+        UnusedValue, UseCase, VERSION, VariantPlan, Verdict, Violation, Wall, WorkloadPlan, WorkloadSpec,
+        WorldEvent, named,
+    };
+    #[doc(hidden)]
+    pub use fencepost_model::{
+        ClientProfile, LeaseTime, Offer, ProgramFlaw, comment, compat, number_text, partition, shell,
+    };
 
     renamed! {
         Cast => Roster;
@@ -154,7 +210,7 @@ pub mod model {
 
     #[deprecated = "use `model::property_name`"]
     pub mod word {
-        pub use fencepost_model::property_name::*;
+        pub use crate::model::property_name::*;
 
         #[deprecated = "use `OPERATION_PROPERTIES`"]
         pub const OF_OPERATIONS: &[&str] = OPERATION_PROPERTIES;
@@ -169,12 +225,39 @@ pub mod model {
             plain_description(property)
         }
     }
+
+    /// See [`fencepost_model::format_number`].
+    pub mod format_number {
+        pub use fencepost_model::format_number::{UPGRADE_HELP, newer};
+    }
+
+    /// See [`fencepost_model::property_name`].
+    pub mod property_name {
+        pub use fencepost_model::property_name::{
+            AVAILABLE, BOUNDED_HOLD, CAPACITY, COMPLETE, DEADLOCK_FREE, ELECTION_SAFETY, EXCLUSIVE_BELIEF,
+            EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, FAIR, FENCING, KEEPS_RENEWING, KEEPS_SERVING,
+            LEADER_COMPLETENESS, LEASE_EXPIRES, LOG_MATCHING, NO_LOST_UPDATE, ON_REQUEST,
+            OPERATION_PROPERTIES, OWNERSHIP, PROGRESS, PROPERTIES, REENTRANT, SEEN_BY_CALLERS,
+            SEEN_BY_CLIENTS, STABLE_READ, STATE_MACHINE_SAFETY, TRUTHFUL, USABLE_LEASE, WELL_BEHAVED,
+            is_added, is_operation_property, is_seen_by_clients, is_seen_in_real_systems,
+            is_seen_in_services, plain_description,
+        };
+    }
 }
 
 /// See [`fencepost_scenario`].
 pub mod scenario {
     use fencepost_model::PlannedFault;
-    pub use fencepost_scenario::*;
+    pub use fencepost_scenario::{
+        ADVICE_FORMAT, Advice, ChosenPreset, ClaimLimits, ClockFigures, Diagnostic, Diagnostics, Environment,
+        ExpectationChange, Expectations, ExternalLock, FailoverFigures, GcLog, HoldFigures, LeastTolerance,
+        LockList, LogSource, MAX_FILE_BYTES, MESSAGE_KINDS, NewExpectation, PauseListError, PauseListOptions,
+        PlanSeries, RequiredTolerance, SCENARIO_FORMAT, SOMETIMES_EVENTS, Scenario, TRANSPORTS, TimeSample,
+        Variant, Vocabulary, accept, advice_schema, nearest, parse, parse_advice, parse_gc_log,
+        parse_pause_list, pasted_character, schema, synonyms_of, write_fault,
+    };
+    #[doc(hidden)]
+    pub use fencepost_scenario::{Adjustment, FENCED, Follows, STRICT_FORMAT, drawn};
 
     renamed! {
         Acceptance => ExpectationChange;
@@ -209,7 +292,12 @@ pub mod scenario {
     }
 
     pub mod keys {
-        pub use fencepost_scenario::keys::*;
+        pub use fencepost_scenario::keys::{
+            ADVICE, ADVICE_TABLES, AT_POINT, BUDGET, CLIENTS, CLOCK, CLOCK_FIGURES, DISK, DISTRIBUTION,
+            ENVIRONMENT, EXPECT, FAILOVER, FAULT, FLOOR, HOLDS, HazardUnit, KeySpec, KeyType, NETWORK, ON,
+            PAUSES, QUANTILES, SAMPLE, TIMING_KEYS, TOP, TableSpec, VARIANT, WORKLOAD, WordKind, fault_kinds,
+            tables,
+        };
 
         renamed! {
             Measure => HazardUnit;
@@ -230,7 +318,16 @@ pub mod scenario {
 /// See [`fencepost_sim`].
 pub mod sim {
     use fencepost_model::{Plan, Roster};
-    pub use fencepost_sim::*;
+    pub use fencepost_sim::{
+        Branch, BranchResult, ClientContext, ConnectionId, DeathCause, DedicatedConnection, Disk, EPOCH,
+        FaultOutcome, FaultPlace, FaultPlaceKind, FaultPlaceListing, Heartbeat, LinkId, MachineClock,
+        MessageLabel, NoProjection, PROBE, Pid, Projection, RESOURCE, ReplyTo, ReportedState, RunAllocator,
+        RunBuffers, RunOptions, RunResult, Runtime, Server, ServerContext, Service, ServiceSetup, SimEnv,
+        SimSystem, SimTask, StartKind, TenureChange, Topology, WallClocks, WithDescriptor, WithProjection,
+        roster_of, run, run_branches, run_on,
+    };
+    #[doc(hidden)]
+    pub use fencepost_sim::{INTERRUPTED, Interruption, NotStarted, RealRun, StatedPromises};
 
     renamed! {
         Described<S> => WithDescriptor;
@@ -253,5 +350,41 @@ pub mod sim {
     #[deprecated = "use `roster_of`"]
     pub fn cast_of(plan: &Plan) -> Roster {
         roster_of(plan)
+    }
+}
+
+/// See [`fencepost_history`].
+#[cfg(feature = "full")]
+pub mod history {
+    pub use fencepost_history::{
+        Action, Atom, CallValue, Certainty, CitedEvent, CounterExample, HistoryEvent, HistoryJudge,
+        HistoryOwnerId, HistoryRules, HistoryVerdict, LeaseTerm, Model, NameTable, ObjectId, Phase,
+        PropertyVerdict, Report, Stamp, Uncertainty, ViolationKind, judge_all,
+    };
+
+    /// See [`fencepost_history::judge`].
+    pub mod judge {
+        pub use fencepost_history::judge::HistoryJudge;
+
+        /// See [`fencepost_history::judge::flaw`].
+        pub mod flaw {
+            pub use fencepost_history::judge::flaw::{Flaw, FlawChoice, Mutant, NoFlaw};
+        }
+    }
+
+    /// See [`fencepost_history::read`].
+    pub mod read {
+        pub use fencepost_history::read::{
+            DateOrder, EventOrder, FieldName, Format, LinePattern, OpName, OtherGuess, ReadError, ReadNote,
+            ReadOptions, Reader, Skipped, TimeRequirements, TimeUnit, UtcOffset, WrittenTime, place,
+            printable,
+        };
+
+        /// See [`fencepost_history::read::limits`].
+        pub mod limits {
+            pub use fencepost_history::read::limits::{
+                DEPTH, KEYS, LINE_BYTES, OWNERS, RECORD_BYTES, SORTED_EVENTS, TEXT_BYTES, VALUES, WORDS,
+            };
+        }
     }
 }
