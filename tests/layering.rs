@@ -6,7 +6,7 @@ use cargo_metadata::MetadataCommand;
 use std::collections::BTreeSet;
 
 /// The crates from the lowest layer to the highest, as in docs/architecture.md.
-const LAYERS: [&str; 24] = [
+const LAYERS: [&str; 25] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -31,6 +31,7 @@ const LAYERS: [&str; 24] = [
     "fencepost-report",
     "fencepost",
     "fencepost-tests",
+    "fencepost-program-tests",
 ];
 
 /// The one crate that neither uses nor is used by another crate of the workspace.

@@ -1,4 +1,4 @@
-//! The integration tests of fencepost, in one binary. Each module begins with what it tests;
+//! The integration tests of the workbench, in one binary. Each module begins with what it tests;
 //! `support` has the helpers.
 
 mod advice;
@@ -9,14 +9,12 @@ mod cli;
 mod heap_loop;
 mod layering;
 mod locks;
-mod real_systems;
 mod released;
 mod reports;
 mod search;
 mod services;
 mod simulator;
 mod support;
-mod try_program;
 mod verdicts;
 
 /// The same allocator as in the `fencepost` binary.

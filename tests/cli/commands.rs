@@ -40,7 +40,7 @@ const PARSE_ONLY: &[(&str, &str)] = &[
     ),
     (
         "verify real-etcd --first --for 15m --partition 1/3",
-        "tests/real_systems/verify.rs verifies real systems",
+        "tests/programs/real_systems/verify.rs verifies real systems",
     ),
     ("new advice", "`sandbox` in this file runs it"),
     ("new lock mine --out ../mine", "tests/locks/own_locks.rs, which also builds and runs it"),

@@ -1,15 +1,12 @@
 //! Runs the command line in a temporary folder.
 
+use super::BINARY;
 use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::sync::LazyLock;
 use tempfile::TempDir;
-
-pub const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-under-test");
-/// The root of the checkout.
-pub const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
 /// The exit code and the output of a process.
 pub struct CommandOutput {
@@ -98,7 +95,7 @@ pub fn sleep_millis(millis: u64) {
 /// A user's folder outside the checkout, which is deleted after the test.
 pub struct TempProject {
     pub folder: TempDir,
-    binary: &'static str,
+    pub(super) binary: &'static str,
     /// The environment variables that each command gets.
     pub variables: Vec<(&'static str, String)>,
 }
@@ -110,13 +107,6 @@ impl TempProject {
             binary: BINARY,
             variables: Vec::new(),
         }
-    }
-
-    /// A project with one scenario file, and the locks of `cli/planted.rs`.
-    pub fn with_planted_locks(file: &str, scenario: &str) -> TempProject {
-        let project = TempProject { binary: env!("CARGO_BIN_EXE_fencepost-planted"), ..TempProject::new() };
-        project.write(file, scenario);
-        project
     }
 
     pub fn command(&self, args: &str) -> Command {

@@ -25,8 +25,8 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
         command.args(arguments.split(' ')).current_dir(&folder);
         command
     };
-    fs::copy(root.join("tests/real_systems/library.py"), folder.path().join("library.py"))?;
-    let file = fs::read_to_string(root.join("tests/real_systems/library.toml"))?;
+    fs::copy(root.join("tests/programs/real_systems/library.py"), folder.path().join("library.py"))?;
+    let file = fs::read_to_string(root.join("tests/programs/real_systems/library.toml"))?;
     let (mut found, mut shrunk) = (Vec::new(), Vec::new());
     for bug in BUGS {
         fs::write(folder.path().join("lock.toml"), format!("format = 3\n{}", file.replace("BUG", bug)))?;

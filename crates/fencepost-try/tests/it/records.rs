@@ -2,7 +2,7 @@
 //!
 //! `fencepost try --verbose --log NAME.json` and `gzip -n` make a record. `records/expected.txt` has the names of its
 //! damage. `b_` is a broken handler and `c_` a correct one, both model-labelled; `w_` tests a protocol, `r_` a
-//! public report, `p_` a package, and `j_` a worker of `tests/try_program/workers.rs`.
+//! public report, `p_` a package, and `j_` a worker of `tests/programs/try_program/workers.rs`.
 
 use fencepost_findings::facts;
 use fencepost_findings::facts::{Deed, Found, Remark, Searched};

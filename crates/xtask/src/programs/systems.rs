@@ -27,7 +27,7 @@ const INSTALL: [&str; 2] = [
 /// Begins each check. The linters are those of the example services.
 const PRELUDE: &str = "PATH=\"$PWD/examples/services/django/.venv/bin:$PWD/examples/services/express/node_modules/.bin:$PATH\"
     starters=crates/fencepost/src/command/new/system express=examples/services/express libraries=systems/libraries
-    python=\"--no-cache --config systems/python/ruff.toml systems/python $libraries/python tests/real_systems tests/try_program/applications $starters\"";
+    python=\"--no-cache --config systems/python/ruff.toml systems/python $libraries/python tests/programs/real_systems tests/programs/try_program/applications $starters\"";
 
 const CHECKS: [&str; 11] = [
     "ruff check $python",

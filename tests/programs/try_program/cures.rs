@@ -155,7 +155,8 @@ sql("update total set n = n + 1"); sql("select pg_advisory_unlock(1)")"#
 /// test quotes the cure that its twin applies.
 #[test]
 fn each_cause_has_a_test() {
-    let source = |name| std::fs::read_to_string(format!("{ROOT}/tests/try_program/{name}.rs")).unwrap();
+    let source =
+        |name| std::fs::read_to_string(format!("{ROOT}/tests/programs/try_program/{name}.rs")).unwrap();
     let sources =
         ["cures", "errors", "locks", "promises", "workers", "applications/deployment"].map(source).concat();
     let in_redis = Situation { store: Store::Redis, ..Situation::default() };
