@@ -13,7 +13,7 @@ pub(super) const PRESET: Preset = Preset {
               can give the lease up while work goes on. Two leaders were reported in #67651",
     options: options! {
         /// time without an update after which somebody else takes over
-        "LeaseDuration" = Span::from_secs(15), TIME => "ttl = LeaseDuration";
+        "LeaseDuration" = Span::from_secs(15), TIME => "ttl = LeaseDuration, rounded down to whole seconds";
         /// how long the leader tries to renew the lease before it stops working
         "RenewDeadline" = Span::from_secs(10), TIME
             => "renew-deadline = RenewDeadline; command-timeout = RenewDeadline / 2, at least 1s";
@@ -46,6 +46,11 @@ fn code(options: &Settings, option: &str) -> Option<String> {
     Some(format!("leaderelection.LeaderElectionConfig{{{option}: {value}}}"))
 }
 
+/// The lease that rivals count. The library stores it in `LeaseDurationSeconds`.
+fn stored_lease(options: &Settings) -> Span {
+    Span::from_secs(options.span("LeaseDuration").as_millis() / 1_000)
+}
+
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let [lease, deadline, retry] =
         ["LeaseDuration", "RenewDeadline", "RetryPeriod"].map(|option| options.span(option));
@@ -62,7 +67,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     }
     let timeout = Span(deadline.0 / 2).clamp(Span::from_secs(1), Span::from_secs(3600));
     let settings = vec![
-        ("ttl", lease.into()),
+        ("ttl", stored_lease(options).max(Span::from_millis(1)).into()),
         ("renew-deadline", deadline.into()),
         ("renew", retry.into()),
         ("command-timeout", timeout.into()),
@@ -74,14 +79,19 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
 }
 
 fn warnings(options: &Settings) -> Vec<String> {
-    let [lease, deadline, retry] =
-        ["LeaseDuration", "RenewDeadline", "RetryPeriod"].map(|option| options.span(option));
+    let [deadline, retry] = ["RenewDeadline", "RetryPeriod"].map(|option| options.span(option));
+    let lease = stored_lease(options);
     let mut warnings = vec![
         "your work has to stop when the lease is lost: end the process in `OnStoppedLeading`, as controller-runtime does"
             .to_owned(),
     ];
     if options.flag("ReleaseOnCancel") {
         warnings.push("with `ReleaseOnCancel`, a leader that is cut off tries to release the lease before it stops your work".to_owned());
+    }
+    if lease != options.span("LeaseDuration") {
+        warnings.push(format!(
+            "the library stores `LeaseDuration` in whole seconds, so others take over after {lease}"
+        ));
     }
     if deadline + retry >= lease {
         warnings.push(format!(

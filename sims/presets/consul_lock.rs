@@ -8,6 +8,9 @@ use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Sett
 /// How long an agent that is cut off from the servers lets its clients wait for an error. Measured with
 /// Consul 1.7.3: 32 s and 33 s.
 const AGENT_SILENCE: Span = Span::from_secs(30);
+/// How long the library waits for an agent that it cannot reach. It has no time-out there, so TCP's keep-alive ends the
+/// wait. Measured with `api` 1.34.5.
+const UNREACHABLE_AGENT: Span = Span::from_secs(196);
 
 pub(super) const PRESET: Preset = Preset {
     name: "consul-lock",
@@ -20,15 +23,16 @@ pub(super) const PRESET: Preset = Preset {
         /// how long nobody gets the lock if its session ends without a release
         "LockDelay" = Span::from_secs(15), TIME => "lock-delay = LockDelay";
         BEHAVIOR;
-        /// not an option of the library: whether the agent stops and is cut off together with your program,
-        /// as on the same machine. Otherwise, or with empty `NodeChecks`, only the `SessionTTL` ends a
+        /// of `SessionOpts`: whether a failed health check of the agent's node ends the session
+        "NodeChecks" = true, FLAG => "node-check = 6s, or else 6 × SessionTTL, so that it never comes first";
+        /// not an option of the library: whether the agent dies and is cut off together with your program,
+        /// as on the same machine. Otherwise it runs on another machine, and only the `SessionTTL` ends a
         /// session
         "agent-fails-too" = true, FLAG
-            => "node-check = 6s, or else 6 × SessionTTL, so that it never comes first";
+            => "monitor-timeout = 30s, because an agent that is cut off answers so late; false: 196s, and \
+                node-check as without `NodeChecks`";
         /// how many errors in a row do not count as a loss of the lock
-        "MonitorRetries" = 0, number(0, 1_000)
-            => "monitor-retries = MonitorRetries; monitor-timeout = 30s, because an agent that is cut off \
-                answers so late";
+        "MonitorRetries" = 0, number(0, 1_000) => "monitor-retries = MonitorRetries";
         /// pause before each of the `MonitorRetries`
         "MonitorRetryTime" = Span::from_secs(2), TIME => "monitor-retry-time = MonitorRetryTime";
         /// not an option of the library: whether your program stops working when the channel returned by
@@ -59,7 +63,7 @@ fn code(options: &Settings, option: &str) -> Option<String> {
         "LockDelay" | "MonitorRetryTime" => format!("{}*time.Millisecond", millis(options.span(option))),
         "MonitorRetries" => options.number(option).to_string(),
         "Behavior" => return Some(format!("api.SessionEntry{{Behavior: \"{}\"}}", options.word(option))),
-        "agent-fails-too" if !options.flag(option) => return Some(session_without_checks(options)),
+        "NodeChecks" if !options.flag(option) => return Some(session_without_checks(options)),
         _ => return None,
     };
     Some(format!("api.LockOptions{{{option}: {value}}}"))
@@ -69,11 +73,21 @@ fn code(options: &Settings, option: &str) -> Option<String> {
 fn session_without_checks(options: &Settings) -> String {
     let ttl = millis(options.span("SessionTTL"));
     format!(
-        "// a session without the node's health check: agent-fails-too = false\n\
+        "// a session without the node's health check: NodeChecks = false\n\
          id, _, err := client.Session().CreateNoChecks(entry, nil)\n\
          go client.Session().RenewPeriodic(\"{ttl}ms\", id, nil, done)\n\
          api.LockOptions{{Session: id}}"
     )
+}
+
+/// Whether a failure of the program's machine ends the session before its TTL does.
+fn has_node_check(options: &Settings) -> bool {
+    options.flag("NodeChecks") && options.flag("agent-fails-too")
+}
+
+/// The time until a program on a machine that is cut off gets an error.
+fn time_to_notice(options: &Settings) -> Span {
+    if options.flag("agent-fails-too") { AGENT_SILENCE } else { UNREACHABLE_AGENT }
 }
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
@@ -95,13 +109,13 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("ttl", ttl.into()),
         ("lock-delay", delay.into()),
         ("behavior", options.word("Behavior").into()),
-        ("monitor-timeout", AGENT_SILENCE.into()),
+        ("monitor-timeout", time_to_notice(options).into()),
         ("monitor-retries", options.number("MonitorRetries").into()),
         ("monitor-retry-time", pause.into()),
         ("loss-notice", options.flag("watches-channel").into()),
         ("members", options.number("members").into()),
     ];
-    if !options.flag("agent-fails-too") {
+    if !has_node_check(options) {
         settings.push(("node-check", ttl.saturating_mul(6).into()));
     }
     Ok(MappedSettings { lock: "consul", settings })
@@ -131,14 +145,19 @@ fn warnings(options: &Settings) -> Vec<String> {
         );
     }
     let delay = options.span("LockDelay");
-    if options.flag("agent-fails-too") {
+    if has_node_check(options) {
         warnings.push(format!(
             "if only your program dies and its agent goes on, the lock stays taken for about {}: \
-             `agent-fails-too = false` shows that case",
+             `NodeChecks = false` shows that case",
             options.span("SessionTTL").saturating_mul(2) + delay
         ));
     }
-    if delay <= AGENT_SILENCE {
+    if !options.flag("agent-fails-too") {
+        warnings.push(format!(
+            "a program that cannot reach its agent learns of that only after about {UNREACHABLE_AGENT}: run an agent \
+             on the program's machine"
+        ));
+    } else if delay <= AGENT_SILENCE {
         warnings.push(format!(
             "a program on a machine that is cut off learns of that after about {AGENT_SILENCE}, but others get the lock \
              {delay} after its session has ended: raise `LockDelay`, up to 60s"

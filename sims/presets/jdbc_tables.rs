@@ -21,7 +21,7 @@ pub(super) const SHEDLOCK: Preset = Preset {
         "usingDbTime" = false, FLAG => "clock = server, or else client";
         /// whether this wrapper renews the lease
         "KeepAliveLockProvider" = false, FLAG
-            => "renew = lockAtMostFor / 2; the first error ends the renewal";
+            => "renew = lockAtMostFor / 2, renew-checks-clock; the first error ends the renewal";
         REPLICATION;
     },
     older_defaults: &[],
@@ -37,13 +37,14 @@ pub(super) const SHEDLOCK: Preset = Preset {
     },
     for_long_work: "make `lockAtMostFor` much longer than the task ever takes, or use `KeepAliveLockProvider`",
     warnings: |options| match options.flag("usingDbTime") {
+        true if options.flag("KeepAliveLockProvider") => vec![RENEWAL_BY_CLIENT_CLOCK.to_owned()],
         true => Vec::new(),
         false => vec![format!("{CLIENT_CLOCKS}; `usingDbTime()` avoids that")],
     },
     not_modelled: &[
         "the library skips a task whose lock is taken; in the model, others ask a hundred times during a lease",
         "the owner in the row is the host name, so a late release can free the lock of another task on that host",
-        "the library does not renew a row that has expired; the model does if nobody has taken it",
+        "the library does not renew a row that has expired by the database's clock; the model does if nobody has taken it",
         "a connection pool may wait for the database, so that a renewal gets over a short restart",
     ],
 };
@@ -90,6 +91,9 @@ pub(super) const SPRING: Preset = Preset {
 const CLIENT_CLOCKS: &str = "each client compares the expiry with its own clock, so count the difference between their \
                              clocks as part of `clock.step`";
 
+const RENEWAL_BY_CLIENT_CLOCK: &str = "`KeepAliveLockProvider` stops renewing if the client's clock jumps ahead by half \
+                                       of `lockAtMostFor`, even with `usingDbTime()`: count that clock in `clock.step`";
+
 fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let (ttl, renews) = (options.span("lockAtMostFor"), options.flag("KeepAliveLockProvider"));
     if options.span("lockAtLeastFor") > ttl {
@@ -102,6 +106,7 @@ fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let settings = vec![
         ("clock", if options.flag("usingDbTime") { "server" } else { "client" }.into()),
         ("renew", if renews { Span(ttl.0 / 2) } else { Span::ZERO }.into()),
+        ("renew-checks-clock", renews.into()),
     ];
     lease(options, "lockAtMostFor", Span(ttl.0 / 100), settings)
 }

@@ -26,7 +26,7 @@ pub(super) const PRESET: Preset = Preset {
         LIBRARY_VERSION;
         /// time-out of a command, in milliseconds
         "timeout" = Span::from_secs(3), TIME => "command-timeout = timeout";
-        /// number of retries of a command; the one that takes the lock is never retried
+        /// number of retries of a command
         "retryAttempts" = 4, number(0, 100) => "command-retries = retryAttempts, of extensions and releases";
         /// pause between retries; in the library a strategy, by default `EqualJitterDelay` from 1 s to 2 s
         "retryDelay" = Span::from_secs(1), TIME => "command-retry-interval = retryDelay";
@@ -34,7 +34,7 @@ pub(super) const PRESET: Preset = Preset {
         "retryInterval" = Span::ZERO, TIME
             => "command-retry-interval = retryInterval, instead of `retryDelay`";
         /// whether an acquire or a renewal fails if no replica confirms it
-        "checkLockSyncedSlaves" = true, FLAG => "wait = 1 where there are replicas; false: wait = 0";
+        "checkLockSyncedSlaves" = true, FLAG => "wait = 1 while a replica is connected; false: wait = 0";
         /// how long an acquire or a renewal waits for the replicas, in milliseconds
         "slavesSyncTimeout" = Span::from_secs(1), TIME => "wait-timeout = slavesSyncTimeout";
         REPLICAS;
@@ -54,6 +54,9 @@ pub(super) const PRESET: Preset = Preset {
         AFTER_UNKNOWN,
         "in the library the lock belongs to a thread, so a lock that an earlier call left behind counts as held; in \
          the model it belongs to one acquire",
+        "before 3.37, and with replicas, the library also retries an acquire. That can count twice, so that the key \
+         outlasts `unlock`; the model never retries one",
+        "when the last replica has gone, the library needs about 3 s to stop waiting for it; the model stops at once",
         "the pauses between retries are random and grow; in the model each is as long as `retryDelay`",
         "a retried unlock counts only once in the library; in the model a release without an answer releases all \
          nested holds",
@@ -129,6 +132,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     if options.number("replicas") > 0 {
         let confirmed = u64::from(options.flag("checkLockSyncedSlaves"));
         settings.push(("wait", confirmed.into()));
+        settings.push(("wait-if-alone", false.into()));
         settings.push(("wait-timeout", as_timeout(options.span("slavesSyncTimeout"))));
     }
     Ok(deployed(options, settings))

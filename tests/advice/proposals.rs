@@ -124,7 +124,7 @@ fn long_sweep_a_session_without_the_node_check_is_proposed() {
     let file = "lock = { preset = 'consul-lock', SessionTTL = '30s', LockDelay = '0s', members = 1OPTIONS }\n\
                 environment.unreachable.max = '10s'";
     let tied = sampled(&file.replace("OPTIONS", ""));
-    assert_eq!(proposed(&tied), ["agent-fails-too"]);
+    assert_eq!(proposed(&tied), ["NodeChecks"]);
     assert!(tied.text.contains("CreateNoChecks"));
     assert!(kept_millis(&sampled(&mended(file, &tied))) > 10_000);
 }

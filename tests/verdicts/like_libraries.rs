@@ -1,9 +1,9 @@
 //! Tests that a preset is blamed for what its library does, and for nothing else.
 
 use super::blame::standings;
-use crate::support::parse_scenario;
-use fencepost_model::Standing;
+use crate::support::{parse_scenario, record_plan};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, TRUTHFUL};
+use fencepost_model::{ClientEvent, EventKind, Instant, Span, Standing};
 
 #[test]
 fn a_late_release_gives_redsync_two_holders_unless_it_tries_only_once() {
@@ -29,4 +29,61 @@ fn a_key_without_an_expiry_is_not_called_extended_while_its_server_is_down() {
         assert!(!scenario.variants[0].features().extend);
         assert!(standings(&scenario, "it", 0).iter().all(|(property, _)| *property != TRUTHFUL));
     }
+}
+
+/// Whether a fault, a second into work of a minute, gives two holders. The lock must not be blamed for anything.
+fn has_two_holders(preset: &str, fault: &str) -> bool {
+    let text = format!(
+        "title = 'x'\nlength = '65s'\nclients.count = 2\nworkload = {{ hold = '60s', patience = '70s', per-owner = 1 }}\n\
+         variant.it.lock = {{ preset = {preset} }}\n[[fault]]\non = {{ event = 'acquired', after = '1s' }}\n{fault}"
+    );
+    let found = standings(&parse_scenario("long-work", &text), "it", 0);
+    assert!(found.iter().all(|(_, standing)| *standing != Standing::Inside), "{found:?}");
+    found.iter().any(|(property, _)| *property == EXCLUSIVE_BELIEF)
+}
+
+#[test]
+fn a_paused_program_does_not_fail_the_health_check_of_consul() {
+    let long_session = "'consul-lock', SessionTTL = '60s'";
+    assert!(!has_two_holders(long_session, "pause = { who = 'holder', hold = '30s' }"));
+    assert!(has_two_holders(long_session, "suspend = { who = 'holder', hold = '30s' }"));
+    assert!(has_two_holders("'consul-lock'", "pause = { who = 'holder', hold = '55s' }"));
+}
+
+#[test]
+fn consul_reports_a_loss_too_late_if_the_agent_is_on_another_machine() {
+    let cut = "partition = { who = 'holder', from = 'servers', hold = '60s' }";
+    assert!(has_two_holders("'consul-lock', watches-channel = true, agent-fails-too = false", cut));
+    assert!(!has_two_holders("'consul-lock', watches-channel = true, NodeChecks = false", cut));
+}
+
+#[test]
+fn shedlock_stops_renewing_after_a_jump_of_half_a_lease_even_with_the_time_of_the_database() {
+    let preset = "'shedlock', lockAtMostFor = '30s', usingDbTime = true, KeepAliveLockProvider = true";
+    assert!(has_two_holders(preset, "jump = { who = 'holder', by = '16s' }"));
+    assert!(!has_two_holders(preset, "jump = { who = 'holder', by = '14s' }"));
+}
+
+#[test]
+fn redisson_does_not_wait_for_a_replica_that_is_gone() {
+    let is_granted = |settings: &str| {
+        let text = format!(
+            "title = 'x'\nlength = '3s'\nfault = [{{ at = '0s', kill = {{ who = 'replica', restart-after = '3s' }} }}]\n\
+             [variant.it]\nlock = {{ preset = 'redisson-rlock', replicas = 1 }}\nsettings = {{ {settings} }}"
+        );
+        let run = record_plan(&parse_scenario("no-replica", &text).plan("it", 0));
+        let mut early = run.history.iter().filter(|it| it.at.since(Instant::START) < Span::from_secs(3));
+        early.any(|it| matches!(it.kind, EventKind::Client(ClientEvent::BeliefStarted { .. })))
+    };
+    assert!(is_granted(""));
+    assert!(!is_granted("wait-if-alone = true"));
+}
+
+#[test]
+fn presets_state_the_times_of_their_libraries() {
+    let variant = |preset: &str| {
+        parse_scenario("times", &format!("title = 'x'\nlock = {{ preset = {preset} }}")).variants.remove(0)
+    };
+    assert_eq!(variant("'client-go', LeaseDuration = '12900ms'").lease(), Some(Span::from_secs(12)));
+    assert_eq!(variant("'consul-lock'").renewal(), Some(Span::from_millis(7_500)));
 }

@@ -229,6 +229,12 @@ impl Plan {
         self.format > 3
     }
 
+    /// Whether the models follow their libraries in the details that format 4 has corrected.
+    #[doc(hidden)]
+    pub const fn has_models_of_format_4(&self) -> bool {
+        self.format > 3
+    }
+
     #[doc(hidden)]
     pub const fn tcp_schedule(&self) -> TcpSchedule {
         TcpSchedule { first: self.network.retransmit, is_like_linux: self.has_linux_tcp() }

@@ -10,6 +10,9 @@ pub struct ServiceLevel {
     pub lease: Span,
     /// The longest pause between two renewals in the background; `None` if there are none.
     pub renewal: Option<Span>,
+    /// The interval at which the configured lease is renewed, if `lease` and `renewal` describe another timer.
+    #[doc(hidden)]
+    pub configured_renewal: Option<Span>,
     /// The longest time from the end of a fault until requests are answered again.
     pub recovery: Span,
     /// The time after which renewal stops; `None` if it goes on until the release.
@@ -41,6 +44,7 @@ impl ServiceLevel {
         ServiceLevel {
             lease,
             renewal: None,
+            configured_renewal: None,
             recovery,
             max_hold: None,
             after_outage: AfterOutage::Renews,

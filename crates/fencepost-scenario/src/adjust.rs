@@ -59,7 +59,8 @@ impl Variant {
 
     /// The time between two renewals in the background; `None` if the data sheet states none.
     pub fn renewal(&self) -> Option<Span> {
-        let longest = self.features().service_level?.renewal?;
+        let level = self.features().service_level?;
+        let longest = level.configured_renewal.or(level.renewal)?;
         Some(self.time("renew").map_or(longest, |renew| renew.min(longest)))
     }
 

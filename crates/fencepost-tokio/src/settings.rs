@@ -21,6 +21,7 @@ pub(crate) fn check_redis(settings: &RedisSettings) -> Result<(), SetupError> {
 pub(crate) fn check_failover(settings: &FailoverSettings) -> Result<(), SetupError> {
     check_redis(&settings.redis)?;
     check_ranges(ReplicaSettings::SPECS, settings.replicas.values())?;
+    refuse_if(!settings.replicas.wait_if_alone, "`wait_if_alone` can be turned off only in the simulator")?;
     refuse_if(settings.replicas.fence_epoch, "`fence_epoch` is not available: a real Redis has no epochs")
 }
 

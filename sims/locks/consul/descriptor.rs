@@ -35,7 +35,11 @@ fn features(settings: &Settings) -> Features {
         extend: true,
         // A holder may give up the lock during an outage: Consul's client reports the lock as lost as soon as
         // it fails to read the key.
-        service_level: Some(ServiceLevel { after_outage: AfterOutage::MayGiveUp, ..level }),
+        service_level: Some(ServiceLevel {
+            after_outage: AfterOutage::MayGiveUp,
+            configured_renewal: Some(settings.session_rules().renewal),
+            ..level
+        }),
         status: true,
         loss_notice: settings.loss_notice,
         keep_alive: true,

@@ -3,17 +3,30 @@
 use super::ConsulSettings;
 use crate::shared::lease::{LeaseTiming, Renewals};
 use crate::shared::session::{delay_takeover, session_tolerances};
-use fencepost_model::{Hazard, Quantity, Tolerance, ToleranceContext, ToleratedAmount};
+use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = ConsulSettings::of(inputs.context.settings);
+    let mut tolerances = of_sessions(&settings, inputs);
+    // The agent answers the node's health check while the program is paused.
+    let unchecked = ConsulSettings { node_check: Span::LONGEST, ..settings };
+    for (tolerance, other) in tolerances.iter_mut().zip(of_sessions(&unchecked, inputs)) {
+        if other.hazard == Hazard::Pause {
+            *tolerance = other;
+        }
+    }
+    tolerances
+}
+
+/// The tolerances if each hazard stops both the renewals and the node's heartbeats.
+fn of_sessions(settings: &ConsulSettings, inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     // Add the lock-delay to the session's lifetime, because nobody else can get the lock during it.
     let lifetime = settings.session_lifetime() + settings.lock_delay;
     let with_ttl = |ttl, timing: LeaseTiming| {
         let timing = LeaseTiming { ttl: Some(ttl), ..timing };
         session_tolerances(&timing, lifetime, settings.critical_interval(), settings.heartbeat)
     };
-    let renewed = || timing(&settings, inputs);
+    let renewed = || timing(settings, inputs);
     // A session that has ended cannot be renewed. So the lock-delay helps only an owner that is told of the
     // loss, or whose work is done before the delay is over.
     let mut tolerances =

@@ -73,6 +73,7 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {
     let (bounds, settings) = (bounds(settings)?, RedisSettings::of(settings));
     Some(ServiceLevel {
+        configured_renewal: None,
         lease: settings.validity(),
         renewal: settings.renew,
         recovery: settings.longest_command(),

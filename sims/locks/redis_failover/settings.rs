@@ -30,6 +30,8 @@ settings! {
         wait: usize = 0, number(0, 2);
         /// how long to wait for these replicas; after that, the lock is released and counts as refused
         wait_timeout: Span = Span::from_millis(100), TIMEOUT;
+        /// whether the lock waits even if no replica is connected to the primary
+        wait_if_alone: bool = true;
         /// size of the replication backlog in bytes
         backlog: usize = 4_096, number(0, 1_048_576);
         /// whether fencing tokens stay larger than all older ones after a failover
@@ -116,6 +118,6 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
     let FailoverSettings { redis, replicas } = FailoverSettings::of(settings);
     replicas
         .add_unused(crate::redis::unused(settings))
-        .idle(replicas.wait == 0, &["wait-timeout"], "the lock waits for no replica")
+        .idle(replicas.wait == 0, &["wait-timeout", "wait-if-alone"], "the lock waits for no replica")
         .idle(settings.get("fencing").is_some() && !redis.fencing, &["fence-epoch"], "there is no `fencing`")
 }

@@ -66,6 +66,7 @@ pub(crate) fn group_member(
         };
     }
     let follows = (index > 0).then_some(servers[0]);
+    let store = store.waiting_if_alone(settings.wait_if_alone);
     Box::new(store.with_replication(follows, settings.backlog, settings.fence_epoch))
 }
 

@@ -76,8 +76,11 @@ settings! {
 }
 
 /// The settings of `redis-failover` that apply to the replicas of each node.
-pub(super) const OF_REPLICAS: [SettingSpec; ReplicaSettings::SPECS.len() - 4] =
-    joined_without(&[], ReplicaSettings::SPECS, &["replicas", "wait", "wait-timeout", "fence-epoch"]);
+pub(super) const OF_REPLICAS: [SettingSpec; ReplicaSettings::SPECS.len() - 5] = joined_without(
+    &[],
+    ReplicaSettings::SPECS,
+    &["replicas", "wait", "wait-timeout", "wait-if-alone", "fence-epoch"],
+);
 
 /// All settings for scenario files.
 pub(super) const SPECS: [SettingSpec; RedlockSettings::SPECS.len() + OF_REPLICAS.len()] =

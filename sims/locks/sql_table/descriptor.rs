@@ -38,7 +38,7 @@ pub(super) const ROW: Descriptor = Descriptor {
     settings: joined_specs!(
         SqlTableSettings, SqlSettings;
         "ttl", "clock", "skew-allowance", "deadline", "reserve", "drift-allowance", "fencing", "delete-row",
-        "renew", "renew-after-error", "loss-notice",
+        "renew", "renew-after-error", "renew-checks-clock", "loss-notice",
         "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
     ),
     defects: &[],

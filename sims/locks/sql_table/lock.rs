@@ -8,7 +8,7 @@ use crate::stores::sql::{RowCondition, RowStatement, SqlAnswer};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle, race,
 };
-use fencepost_model::{Mono, Refusal, Span, Token};
+use fencepost_model::{Mono, Refusal, Span, Token, Wall};
 use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -23,6 +23,8 @@ struct OwnRow {
     owner: u64,
     /// The lease's deadline. It is tracked even if the lock does not expose it to the owner.
     until: Cell<Mono>,
+    /// The end of the lease by the client's wall clock; `None` unless the renewal checks it.
+    expiry: Cell<Option<Wall>>,
 }
 
 pub(super) struct TableProof {
@@ -70,11 +72,19 @@ impl OwnRow {
         });
     }
 
+    fn expiry_from_now(&self) -> Option<Wall> {
+        let client = &self.rows.setup.client;
+        let is_checked = client.renew_checks_clock && client.renew.is_some();
+        is_checked.then(|| Wall(self.rows.driver.env.wall().0 + client.ttl.0 as i64))
+    }
+
     async fn extend(&self) -> Extended {
         let sent = self.rows.driver.env.mono();
+        let expiry = self.expiry_from_now();
         match self.rows.extend(&self.name, self.owner).await {
             Reply::Done(SqlAnswer::Row(_)) => {
                 self.until.set(sent + self.rows.setup.lease.validity());
+                self.expiry.set(expiry);
                 Extended::Until(self.deadline())
             }
             Reply::Done(SqlAnswer::Nothing) => Extended::NotHeld,
@@ -88,6 +98,9 @@ impl OwnRow {
         let renewals = async {
             loop {
                 env.sleep(every).await;
+                if self.expiry.get().is_some_and(|expiry| env.wall() >= expiry) {
+                    return;
+                }
                 let before = self.until.get();
                 match self.extend().await {
                     // Ignore a renewal that succeeds after the deadline: the owner already considers the lock
@@ -127,10 +140,17 @@ impl Lock for TableLock {
         let (env, lease) = (&self.0.driver.env, &self.0.setup.lease);
         // The owner id must not be zero, which means "no owner".
         let owner = env.random() | 1;
-        let row = Rc::new(OwnRow { rows: self.0.clone(), name: ask.name, owner, until: Cell::new(Mono(0)) });
+        let row = Rc::new(OwnRow {
+            rows: self.0.clone(),
+            name: ask.name,
+            owner,
+            until: Cell::new(Mono(0)),
+            expiry: Cell::new(None),
+        });
         loop {
             let (sent, mut unknown) = (env.mono(), UnknownOutcome(Some(row.clone())));
             row.until.set(sent + lease.validity());
+            row.expiry.set(row.expiry_from_now());
             let reply = self.0.take(&row.name, owner).await;
             let now = env.mono();
             let has_expired = (lease.deadline || lease.loss_notice) && now >= row.until.get();

@@ -40,6 +40,8 @@ settings! {
         renew: Option<Span> = None, PART_OF_LEASE;
         /// whether renewal goes on after an error; if not, it ends, and the owner is not told
         renew_after_error: bool = true;
+        /// whether renewal ends once the client's wall clock is past the expiry
+        renew_checks_clock: bool = false;
         /// whether the owner is told when its lease was lost or could not be renewed
         loss_notice: bool = true;
         /// time-out of a statement; after it, nobody knows whether it was committed
@@ -97,7 +99,7 @@ pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
     let keeps_row = "with `fencing`, a release keeps the row, because it holds the token; remove one of them";
     server
         .add_unused(Unused::of(settings))
-        .idle_without_renewal(settings, &["renew-after-error", "loss-notice"])
+        .idle_without_renewal(settings, &["renew-after-error", "renew-checks-clock", "loss-notice"])
         .idle(!client.renew_after_error, &["loss-notice"], "renewal stops without telling the owner")
         .idle(
             client.clock == ExpiryClock::Server,

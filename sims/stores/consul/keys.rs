@@ -192,6 +192,10 @@ impl StateMachine for ConsulState {
         self.sessions.contains_key(session).then_some(deadline)
     }
 
+    fn health_check_of(&self, command: &ConsulCommand, index: u64) -> Option<ConsulDeadline> {
+        matches!(command, ConsulCommand::Open(_)).then_some(ConsulDeadline::Check(index))
+    }
+
     fn ended_by(&self, command: &ConsulCommand) -> Option<ConsulDeadline> {
         match command {
             ConsulCommand::End(deadline) => Some(*deadline),

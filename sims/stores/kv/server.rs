@@ -74,6 +74,7 @@ pub struct KvServer {
     pub(super) replication: Option<Box<Replication>>,
     /// Whether a promotion makes counters jump above all earlier values, to keep fencing tokens increasing.
     pub(super) counts_in_epochs: bool,
+    waits_if_alone: bool,
     pub(super) subscriptions: Subscriptions,
     /// Runs arbitrary Redis commands and Lua scripts.
     pub(super) redis_commands: RedisCommands,
@@ -111,6 +112,7 @@ impl KvServer {
             keys: Keyspace::default(),
             replication: None,
             counts_in_epochs: false,
+            waits_if_alone: true,
             subscriptions: Subscriptions::default(),
             redis_commands: RedisCommands::default(),
             answers: Vec::new(),
@@ -151,6 +153,11 @@ impl KvServer {
         self.replication = Some(Box::new(Replication::new(follows, backlog)));
         self.counts_in_epochs = counts_in_epochs;
         self
+    }
+
+    /// With `false`, a primary without a connected replica skips `WAIT`. This stands for a client that asks `INFO` first.
+    pub(crate) fn waiting_if_alone(self, waits_if_alone: bool) -> KvServer {
+        KvServer { waits_if_alone, ..self }
     }
 
     /// Handles an input in one turn of the event loop, or queues it while the loop waits for a
@@ -215,6 +222,7 @@ impl KvServer {
         self.arm_cycle(world);
         if let (Some(copies), Some(replication)) = (copies, &mut self.replication)
             && Some(replication.offset()) != before
+            && (self.waits_if_alone || replication.has_replicas())
         {
             replication.wait(world, from, answer, copies);
             return None;

@@ -59,6 +59,9 @@ impl<M: StateMachine> LogServer<M> {
             Proposal::Call { name, command, .. } | Proposal::Plain { name, command } => (Some(name), command),
             Proposal::Own(command) => (None, command),
         };
+        if let Some((check, name)) = self.machine.health_check_of(&command, index).zip(name) {
+            self.health_checks.add(check, name);
+        }
         let ended = self.machine.ended_by(&command);
         let too_early = ended.and_then(|deadline| self.leading.deadlines.remaining(deadline, world.mono()));
         let mut entry = AppliedEntry { index, name, too_early, rows: Vec::new() };

@@ -61,6 +61,16 @@ impl<D: Copy + Ord> Deadlines<D> {
         runs
     }
 
+    /// The full time of a deadline; `None` if it has no timer here.
+    pub fn length(&self, deadline: D) -> Option<Span> {
+        self.running.get(&deadline).map(|running| running.lasts)
+    }
+
+    /// Whether the expiry of a deadline has been proposed.
+    pub fn is_proposed(&self, deadline: D) -> bool {
+        self.running.get(&deadline).is_some_and(|running| running.proposed.is_some())
+    }
+
     /// The time until a deadline passes; `None` if it has passed or has no timer here.
     pub fn remaining(&self, deadline: D, now: Mono) -> Option<Span> {
         let running = self.running.get(&deadline)?;

@@ -71,6 +71,12 @@ pub trait StateMachine: 'static {
         None
     }
 
+    /// The health check of the sender's machine that this command begins at the log index `index`, if any. A pause of
+    /// the sender's process does not fail it.
+    fn health_check_of(&self, _command: &Self::Command, _index: u64) -> Option<Self::Deadline> {
+        None
+    }
+
     /// Whether a follower may answer this renewal query itself, without waiting for the leader.
     fn is_answered_by_followers(&self, _query: &Self::Query) -> bool {
         false

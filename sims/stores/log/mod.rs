@@ -10,6 +10,7 @@ mod client;
 mod consensus;
 mod deadlines;
 mod following;
+mod health_checks;
 mod journal;
 mod leading;
 mod machine;

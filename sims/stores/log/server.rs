@@ -7,6 +7,7 @@
 
 use super::consensus::Consensus;
 use super::following::{FollowerState, Renewal};
+use super::health_checks::HealthChecks;
 use super::leading::{Clocks, LeaderState};
 use super::message::{LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::sessions::Sessions;
@@ -48,6 +49,7 @@ pub struct LogServer<M: StateMachine> {
     inputs: VecDeque<Input<M>>,
     pub(super) leading: LeaderState<M>,
     pub(super) following: FollowerState<M>,
+    pub(super) health_checks: HealthChecks<M::Deadline>,
     /// Index of the last entry that was applied.
     pub(super) applied: u64,
     /// The last term in which this member reported that it became leader. Prevents reporting one election
@@ -85,6 +87,7 @@ impl<M: StateMachine> LogServer<M> {
             inputs: VecDeque::new(),
             leading: LeaderState::new(),
             following: FollowerState::new(plan),
+            health_checks: HealthChecks::new(plan),
             applied: 0,
             elected: 0,
             snapshots_sent: BTreeMap::new(),
@@ -230,6 +233,9 @@ impl<M: StateMachine> LogServer<M> {
         self.raft_node().tick();
         self.report_lost_snapshots();
         let (now, serves) = (world.mono(), self.raft_node().serves());
+        if serves && self.leading.deadlines.counted == Some(self.applied) {
+            self.health_checks.answer_for_paused(world, &mut self.leading.deadlines, now);
+        }
         if serves || self.settings.defects.deposed_keeps_timers {
             for deadline in self.leading.deadlines.take_expired(now, self.settings.election_timeout) {
                 let proposal = Proposal::Own(self.machine.command_at_deadline(deadline));

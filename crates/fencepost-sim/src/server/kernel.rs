@@ -1,5 +1,5 @@
-//! Kernel-level information about processes, for simulated file systems. Servers that model user-space
-//! programs must not use it.
+//! Kernel-level information about processes, for simulated file systems and health checks of machines. Other
+//! servers must not use it.
 
 use super::ServerContext;
 use crate::SimEnv;
@@ -28,6 +28,18 @@ impl ServerContext<'_> {
     pub fn is_running(&self, pid: Pid) -> bool {
         let process = &self.state.machines[pid.host];
         process.alive && process.incarnation == pid.incarnation
+    }
+
+    /// Whether the process that sent the request `name` is paused, on a machine that answers this server `within` a time.
+    #[doc(hidden)]
+    pub fn is_sender_only_paused(&self, name: (u64, u64), within: Span) -> bool {
+        let Some(tag) = self.state.observer.request_named(name).and_then(|request| request.tag) else {
+            return false;
+        };
+        let host = self.state.clients.owners[tag.owner.index()].process;
+        let process = &self.state.machines[host];
+        let is_paused = process.alive && process.stopped > 0;
+        is_paused && self.delay_from_kernel(host).is_some_and(|delay| delay < within)
     }
 
     /// The delay that faults add to a message from the kernel of a client's machine. `None` if that machine

@@ -19,6 +19,11 @@ impl Replication {
         self.history.offset
     }
 
+    /// Whether any replica is connected, as far as this server knows.
+    pub fn has_replicas(&self) -> bool {
+        !self.feeds.is_empty()
+    }
+
     /// Delays a reply until enough replicas have acknowledged all writes so far.
     pub fn wait(
         &mut self,
