@@ -35,6 +35,8 @@ pub struct PaxosLock<E, P> {
     /// The withdrawals that have been outbid and are still retried. New acquires wait for these: otherwise
     /// withdrawals pile up, and outbid every proposal.
     pub(super) contested: Rc<RefCell<Vec<Rc<ProposalHistory>>>>,
+    /// Whether an outbid extension backs off like a contender, as it does in plans up to format 3.
+    pub(super) holder_backs_off: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -69,6 +71,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
             observed: Rc::default(),
             interrupted: Rc::default(),
             contested: Rc::default(),
+            holder_backs_off: false,
         }
     }
 
@@ -144,6 +147,14 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// row, the longer it may be.
     pub(super) fn pause(&self, failures: u32) -> Span {
         self.env.random_span(self.settings.retry_min, self.settings.longest_pause(failures))
+    }
+
+    /// The pause after an outbid extension. It is shorter than any contender's, because the lease is running out.
+    fn pause_of_holder(&self, failures: u32) -> Span {
+        if self.holder_backs_off {
+            return self.pause(failures);
+        }
+        self.env.random_span(Span::ZERO, self.settings.retry_min)
     }
 
     fn back_off(&self, failures: u32) -> BackOff {
@@ -245,7 +256,9 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
         for failures in 1.. {
             match self.renew(proof).await {
                 Ok(extended) => return extended,
-                Err(Failure::Outbid) if self.env.mono() < until => self.env.sleep(self.pause(failures)).await,
+                Err(Failure::Outbid) if self.env.mono() < until => {
+                    self.env.sleep(self.pause_of_holder(failures)).await
+                }
                 Err(_) => break,
             }
         }

@@ -46,7 +46,7 @@ pub fn shipped() -> SystemParts {
     SystemParts {
         descriptor: DESCRIPTOR,
         server,
-        lock: |client| lock(client, PaxosLock::new),
+        lock: shipped_lock,
         projection: |plan, roster| Box::new(PaxosProjection::new(roster, &PaxosSettings::of_plan(plan))),
         properties: Vec::new,
         unused_settings: crate::data_sheet::unused::with_background_renewal,
@@ -65,6 +65,15 @@ fn server(plan: &Plan, _index: usize) -> Box<dyn Server> {
     let ballots = if ignored { BallotCheck::Ignored } else { BallotCheck::Enforced };
     let keeps_old_promise = settings.has(PaxosDefect::AcceptKeepsOldPromise);
     Box::new(RegisterServer::new(durability, ballots).keeping_old_promise(keeps_old_promise))
+}
+
+fn shipped_lock(client: ClientContext) -> Rc<dyn AnyLock> {
+    let holder_backs_off = !client.plan.has_models_of_format_4();
+    lock(client, |env, nodes, settings| {
+        let mut lock = PaxosLock::new(env, nodes, settings);
+        lock.holder_backs_off = holder_backs_off;
+        lock
+    })
 }
 
 fn lock<L: Lock>(
