@@ -91,9 +91,20 @@ impl Narrator<'_> {
         }
     }
 
+    /// Whether this promise has lasted no time. A vote that comes after the majority adds nothing to the lease.
+    fn ends_late_vote(&self, end: &TenureEvent, index: usize) -> bool {
+        let now = self.run.history[index].at;
+        let mut just_before = self.run.history[..index].iter().rev().take_while(|event| event.at == now);
+        just_before.any(|event| match &event.kind {
+            EventKind::Tenure(vote @ TenureEvent::Granted { .. }) => vote.promise() == end.promise(),
+            _ => false,
+        })
+    }
+
     fn tenure(&mut self, event: &TenureEvent, index: usize) -> Option<Clause> {
         let when = self.run.history[index].at.in_seconds();
         match event {
+            TenureEvent::PromiseEnded { .. } if self.ends_late_vote(event, index) => None,
             TenureEvent::PromiseEnded { tenure, .. } => {
                 let is_first = self.ended_leases.insert(*tenure);
                 let owner = self.believer(*tenure, index)?;
