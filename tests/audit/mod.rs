@@ -95,17 +95,12 @@ fn the_search_finds_failures_that_need_exact_times() {
     let answer = |setting: Setting| Answer::of("drawn", &setting.text());
     assert_eq!(answer(drawn(2, 762)).worst, Some(Harm::Data), "the work ends just before a renewal");
     assert_eq!(answer(drawn(2, 405)).worst, Some(Harm::Data), "a short tenure follows a long one");
-    assert!(answer(drawn(2, 778)).safe_up_to() < Some(0.06), "a shorter partition begins later");
+    let outlasted = answer(drawn(2, 778));
+    assert_eq!(outlasted.worst, Some(Harm::Data), "a rival counts the lease from its very beginning");
+    assert!(outlasted.safe_up_to().unwrap_or(0.0) < 0.06, "a shorter partition begins later");
     assert!(answer(drawn(2, 927)).worst.is_some(), "splits follow each other at their shortest gap");
     let wide = Setting { size: (0.017_705, 6.019_863), ..drawn(2, 976) };
     assert!(answer(wide).worst.is_some(), "only a split that is shorter than the lease does harm");
-}
-
-/// Plain runs lose an update in about one run of 200. `docs/limits.md` names this miss.
-#[test]
-#[ignore = "needs --long"]
-fn the_search_finds_the_update_that_quorum_loses_in_a_short_partition() {
-    assert_eq!(Answer::of("drawn", &drawn(2, 778).text()).worst, Some(Harm::Data));
 }
 
 /// Plain runs have shown each of these harms, at these sizes.
@@ -147,7 +142,7 @@ fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
 #[test]
 #[ignore = "needs --long"]
 fn the_grid_is_right_for_a_thousand_drawn_settings() {
-    audit(8, 1_000, |_| true, |it| flaws(it, &CHECKS));
+    audit(9, 1_000, |_| true, |it| flaws(it, &CHECKS));
 }
 
 #[test]

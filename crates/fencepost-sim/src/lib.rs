@@ -76,4 +76,4 @@ pub use server::{Pid, Server, ServerContext, StartKind};
 pub use service::{Service, ServiceSetup};
 pub use stated_promises::StatedPromises;
 pub use system::{ClientContext, NotStarted, RealRun, SimSystem};
-pub use topology::{PROBE, RESOURCE, Topology, roster_of};
+pub use topology::{Outline, PROBE, RESOURCE, Topology, roster_of};

@@ -217,9 +217,9 @@ impl RunInputs<'_> {
             Box::new(if options.measure { judge.with_measures() } else { judge })
         });
         let log = EventLog::new(judge, options.record).comparing(options.compare).listing(options.places);
-        match self.topology.is_outlined {
-            true => log.outlining(),
-            false => log.following_news(self.plan.workload.skips_idle),
+        match self.topology.outline {
+            Some(_) => log.outlining(),
+            None => log.following_news(self.plan.workload.skips_idle),
         }
     }
 

@@ -25,7 +25,17 @@ pub struct Topology {
     pub(crate) workload: Arc<WorkloadPlan>,
     /// Lock names, indexed by [`LockId`](fencepost_model::LockId).
     pub(crate) names: Arc<[Arc<str>]>,
-    pub(crate) is_outlined: bool,
+    pub(crate) outline: Option<Outline>,
+}
+
+/// The places that the outline of a run has.
+#[doc(hidden)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Outline {
+    /// All but those of servers that have long been undisturbed.
+    Steps,
+    /// Only the messages that clients send, which is much faster.
+    Requests,
 }
 
 impl Topology {
@@ -39,15 +49,15 @@ impl Topology {
             workload: Arc::new(plan.workload.clone()),
             names: roster.locks.iter().map(|lock| lock.name.clone()).collect(),
             roster: Arc::new(roster),
-            is_outlined: false,
+            outline: None,
         }
     }
 
     /// Makes runs keep an outline, whose size hardly depends on their length. Its history has the changes of grants and
-    /// the events that do not just repeat. Its places leave out those of servers that have long been undisturbed.
+    /// the events that do not just repeat.
     #[doc(hidden)]
-    pub fn outlined(self) -> Topology {
-        Topology { is_outlined: true, ..self }
+    pub fn outlined(self, outline: Option<Outline>) -> Topology {
+        Topology { outline, ..self }
     }
 
     pub fn rules(&self) -> &Arc<Rules> {

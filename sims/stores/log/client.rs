@@ -219,7 +219,13 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
             hops += 1;
             // Pause if no leader is known, or if the members keep redirecting to each other.
             if hint.is_none() || hops > 2 {
-                self.env.sleep_until(until.min(self.env.mono() + self.pause)).await;
+                let next = until.min(self.env.mono() + self.pause);
+                let has_asked_all = !*was_sent && hint.is_none() && hops % self.members.count() == 0;
+                if has_asked_all && purpose == Purpose::Acquire {
+                    self.env.sleep_until_retry(next).await;
+                } else {
+                    self.env.sleep_until(next).await;
+                }
             }
         }
         if *was_sent { Reply::Unknown } else { Reply::Refused }

@@ -78,6 +78,10 @@ impl<D: Copy + Ord> Deadlines<D> {
         (now < ends).then(|| ends.since(now))
     }
 
+    pub fn any_ends_by(&self, time: Mono) -> bool {
+        self.running.values().any(|running| running.since + running.lasts <= time)
+    }
+
     /// Returns the deadlines that have passed, so that the leader can propose their expiry. A proposal may
     /// get lost, so a deadline that still exists after `retry_after` is returned again.
     pub fn take_expired(&mut self, now: Mono, retry_after: Span) -> Vec<D> {

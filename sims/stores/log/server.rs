@@ -15,7 +15,7 @@ use super::storage::LogStorage;
 use super::{LogSettings, ProtocolDefects, ReadMode, StateMachine, to_bytes};
 use super::{journal, promises};
 use crate::stores::kv::{arm, next_beat};
-use fencepost_model::{Digest, LogChange, Mono, Plan, ProcessId};
+use fencepost_model::{Digest, LogChange, Mono, Plan, ProcessId, Span};
 use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use raft::Ready;
 use raft::eraftpb::{Entry, Message, MessageType};
@@ -247,6 +247,15 @@ impl<M: StateMachine> LogServer<M> {
         }
     }
 
+    /// The quiet time after which ticks may be skipped. They matter while members notice a fault, and when a lease ends.
+    fn settles_in(&self, world: &mut ServerContext<'_>) -> Span {
+        let timeout = self.settings.election_timeout;
+        let is_calm = world.skips_idle()
+            && world.time_since_fault() > timeout + timeout
+            && !self.leading.deadlines.any_ends_by(world.mono() + timeout);
+        if is_calm { Span::ZERO } else { timeout }
+    }
+
     /// Tells Raft which snapshots have probably been lost. Otherwise it would wait forever for their
     /// acknowledgement.
     fn report_lost_snapshots(&mut self) {
@@ -462,7 +471,8 @@ impl<M: StateMachine> Server for LogServer<M> {
         // Only a member that hears from its leader may skip ticks. The others have to hold an election.
         let half_timeout = self.settings.election_ticks() / 2;
         if self.raft_node().leads() || self.raft_node().has_heard_from_leader(half_timeout) {
-            world.repeating_timer(at, TICK, self.settings.election_timeout);
+            let settles_in = self.settles_in(world);
+            world.repeating_timer(at, TICK, settles_in);
         } else {
             world.timer(at, TICK);
         }

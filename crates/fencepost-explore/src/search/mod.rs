@@ -20,7 +20,7 @@ mod target;
 pub use failing_run::FailingRun;
 pub use findings::{FoundViolation, SearchFindings};
 pub use menu::Deviation;
-pub(crate) use named_places::named;
+pub(crate) use named_places::named_in_order;
 pub use named_places::{NamedPlace, NamedPlaces};
 pub use part::PartialStrategy;
 pub use random::RandomStrategy;

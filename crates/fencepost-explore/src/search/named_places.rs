@@ -53,12 +53,20 @@ fn is_known(message: &str) -> bool {
     MESSAGE_KINDS.contains(&message)
 }
 
-pub fn named<'a>(places: &'a [FaultPlace], roster: &'a Roster) -> Vec<NamedPlace<'a>> {
+/// Names places one by one, without `past_neighbour` and `is_repeated`, which need the whole run.
+pub fn named_in_order<'a>(
+    places: &'a [FaultPlace],
+    roster: &'a Roster,
+) -> impl Iterator<Item = NamedPlace<'a>> {
     let mut namer = Namer { roster, points: BTreeMap::new(), messages: BTreeMap::new() };
+    places.iter().map(move |place| namer.name(place))
+}
+
+pub fn named<'a>(places: &'a [FaultPlace], roster: &'a Roster) -> Vec<NamedPlace<'a>> {
     let deliveries = deliveries(places);
     let mut heartbeats = Heartbeats::of(places);
-    let name = |place: &'a FaultPlace| {
-        let mut named = namer.name(place);
+    let name = |mut named: NamedPlace<'a>| {
+        let place = named.place;
         if let FaultPlaceKind::Sent { target, arrives: Some(arrives), .. } = place.what {
             let next =
                 deliveries.get(&target).and_then(|all| all.get(all.partition_point(|at| *at <= arrives)));
@@ -67,7 +75,7 @@ pub fn named<'a>(places: &'a [FaultPlace], roster: &'a Roster) -> Vec<NamedPlace
         named.is_repeated = heartbeats.repeats(place);
         named
     };
-    places.iter().map(name).collect()
+    named_in_order(places, roster).map(name).collect()
 }
 
 /// The times at which each process receives a message.

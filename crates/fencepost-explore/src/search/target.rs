@@ -5,8 +5,8 @@ use fencepost_lock::Workload;
 use fencepost_model::{Claim, Plan, Settings, Span, WorkloadPlan};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::{
-    Branch, BranchResult, FaultPlaceListing, RunBuffers, RunOptions, RunResult, Runtime, SimEnv, SimSystem,
-    Topology, run_branches, run_on,
+    Branch, BranchResult, FaultPlaceListing, Outline, RunBuffers, RunOptions, RunResult, Runtime, SimEnv,
+    SimSystem, Topology, run_branches, run_on,
 };
 use fencepost_sweep::{Catalogue, PlanMonitor, Refused, catch_panic};
 use std::sync::Arc;
@@ -40,7 +40,7 @@ pub(crate) struct SearchRun {
     /// See [`RunOptions::early_tail`].
     pub early_tail: bool,
     /// See [`Topology::outlined`].
-    pub is_outlined: bool,
+    pub outline: Option<Outline>,
 }
 
 impl<'a> SearchTarget<'a> {
@@ -194,11 +194,11 @@ impl<'a> SearchTarget<'a> {
         plan: &Arc<Plan>,
         how: SearchRun,
     ) -> Result<RunResult, String> {
-        let SearchRun { early_tail, is_outlined } = how;
-        let places = if is_outlined { FaultPlaceListing::Listed } else { FaultPlaceListing::Off };
+        let SearchRun { early_tail, outline } = how;
+        let places = if outline.is_some() { FaultPlaceListing::Listed } else { FaultPlaceListing::Off };
         let options = RunOptions { measure: true, compare: false, early_tail, places, ..self.options(false) };
         self.monitored(plan, || {
-            let topology = if is_outlined { self.topology(plan).outlined() } else { self.topology(plan) };
+            let topology = self.topology(plan).outlined(outline);
             self.run_here(&topology, buffers, plan, options)
         })
     }

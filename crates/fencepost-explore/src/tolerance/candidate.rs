@@ -16,7 +16,7 @@ use fencepost_model::{
     EndOfRun, FaultKind, Instant, Placement, Plan, PlannedFault, Span, Verdict, property_name,
 };
 use fencepost_scenario::ClaimLimits;
-use fencepost_sim::{FaultOutcome, RunBuffers, RunResult};
+use fencepost_sim::{FaultOutcome, Outline, RunBuffers, RunResult};
 use fencepost_sweep::{Harm, StopFlag, each_in_parallel};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -265,7 +265,8 @@ impl<'a> Runner<'a> {
     /// Runs a candidate, and returns the run with its outline.
     pub fn record(&mut self, candidate: &Candidate) -> Result<RunResult, String> {
         let (target, stage, faults, within) = (&self.target, &self.stage, &self.faults, self.within.as_ref());
-        let runs = Rig { target, stage, faults, within, buffers: &mut self.buffers }.runs(candidate, true)?;
+        let mut rig = Rig { target, stage, faults, within, buffers: &mut self.buffers };
+        let runs = rig.runs(candidate, Some(Outline::Steps))?;
         let run = runs[0].1.clone();
         let trial = Trial::of(candidate, runs, true);
         let outcome = self.note(candidate, trial, Purpose::Watch);
@@ -276,8 +277,9 @@ impl<'a> Runner<'a> {
     fn trials(&mut self, batch: &[&Candidate], purpose: Purpose) -> Vec<Result<Trial, String>> {
         let (target, stage, faults, within) = (&self.target, &self.stage, &self.faults, self.within.as_ref());
         let is_watched = purpose == Purpose::Watch;
+        let outline = is_watched.then_some(Outline::Requests);
         let trial = |candidate: &Candidate, buffers: &mut RunBuffers| {
-            let runs = Rig { target, stage, faults, within, buffers }.runs(candidate, is_watched)?;
+            let runs = Rig { target, stage, faults, within, buffers }.runs(candidate, outline)?;
             Ok(Trial::of(candidate, runs, is_watched))
         };
         if self.threads.min(batch.len()) > 1 {

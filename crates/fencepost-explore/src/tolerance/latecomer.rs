@@ -12,6 +12,8 @@ const JUST: Span = Span::from_micros(1);
 
 #[derive(Clone, Copy, Hash)]
 pub(super) struct Latecomer {
+    /// The time at which the holder got the lock in the recorded run.
+    granted: Span,
     /// The time of the holder's last write in the recorded run.
     last_write: Span,
     /// The time from its arrival until it has got the free lock.
@@ -35,6 +37,7 @@ impl Latecomer {
         let has_read = accesses(rival).next().map_or(rival.granted, |(at, _)| at);
         let needs = |until: Instant| until.since(Instant::START + arrived) + JUST;
         Some(Latecomer {
+            granted: holder.granted.since(Instant::START),
             last_write: last_write.since(Instant::START),
             gets_lock: needs(rival.granted),
             reads: needs(has_read),
@@ -49,13 +52,16 @@ impl Latecomer {
     }
 
     /// The arrivals that are just in time for the overruns of an earlier run, each with the harm that it may do.
+    /// Then it comes at the grant, because the rivals of some locks count the lease from when they first see it.
     pub fn arrivals_for(self, overruns: Overruns, plan: &Plan, began: Option<Instant>) -> Vec<(Harm, Span)> {
         let all =
             [(Harm::Data, overruns.write, self.reads), (Harm::Exclusion, overruns.belief, self.gets_lock)];
         let arrival = |(harm, overrun, needs): (Harm, Option<Overrun>, Span)| {
             Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
         };
-        all.into_iter().filter_map(arrival).collect()
+        let just_in_time = all.into_iter().filter_map(arrival);
+        let at_grant = just_in_time.clone().map(|(harm, _)| (harm, self.granted.max(JUST)));
+        just_in_time.chain(at_grant).collect()
     }
 }
 

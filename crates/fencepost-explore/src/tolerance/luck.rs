@@ -2,16 +2,14 @@
 //! single messages, kept a rival out.
 
 use super::candidate::{BATCH, Candidate, Runner};
+use super::ends::exchange;
 use super::faults::size_of;
 use super::survey::at_same_step;
 use super::tenures::further_tenure;
 use super::{Sizes, Wanted};
 use fencepost_model::Span;
 use std::cmp::Reverse;
-use std::collections::BTreeSet;
 
-/// The number of near misses that are repeated, each from another step.
-const LEADS: usize = 2;
 /// The number of rounds, each with a batch of tenures for each lead.
 const ROUNDS: u64 = 24;
 
@@ -54,7 +52,10 @@ impl Luck {
     }
 }
 
-/// The candidates that come nearest to this harm without doing it. Their overrun is longer than `least`.
+/// The two candidates that come nearest to this harm without doing it. Their overrun is longer than `least`.
+///
+/// A rival has to poll in time, and then needs time for its calls. So the first has the longest overrun, and the second
+/// has the overrun into which most calls fit.
 pub(super) fn near_misses<'c>(
     runner: &Runner<'_>,
     candidates: impl IntoIterator<Item = &'c Candidate>,
@@ -63,8 +64,10 @@ pub(super) fn near_misses<'c>(
 ) -> Vec<Candidate> {
     let overrun = |it: &Candidate| runner.known(it).map_or(Span::ZERO, |outcome| outcome.overrun(harm));
     let can_repeat = |it: &&Candidate| it.world.recipe.is_some() && overrun(it) > least;
-    let mut all = Vec::from_iter(candidates.into_iter().filter(can_repeat));
-    all.sort_by_cached_key(|it| Reverse(overrun(it)));
-    let mut aims = BTreeSet::new();
-    all.into_iter().filter(|it| aims.insert(it.aim.clone())).take(LEADS).cloned().collect()
+    let all = Vec::from_iter(candidates.into_iter().filter(can_repeat));
+    let Some(&longest) = all.iter().min_by_key(|it| Reverse(overrun(it))) else { return Vec::new() };
+    let hundredths_of_calls = |it: &Candidate| overrun(it).0 / (exchange(&it.world.plan).0 / 100);
+    let others = all.into_iter().filter(|it| it.aim != longest.aim);
+    let roomiest = others.min_by_key(|it| Reverse(hundredths_of_calls(it)));
+    [longest].into_iter().chain(roomiest).cloned().collect()
 }

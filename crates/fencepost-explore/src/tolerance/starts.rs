@@ -4,7 +4,7 @@
 
 use super::faults::resize;
 use crate::axis::{Axis, lost_in_a_row, numbered};
-use crate::search::{NamedPlace, named};
+use crate::search::{NamedPlace, named_in_order};
 use fencepost_model::{
     Call, ClientEvent, EventKind, Fault, FaultImpact, FaultParameter, Instant, OwnerId, Placement, Plan,
     PlannedFault, PointKind, ProcessRole, Span, Target, TenureId,
@@ -78,6 +78,14 @@ pub(super) struct Start {
     message: Option<(u32, Option<String>)>,
 }
 
+/// The starts of one tenure.
+pub(super) struct Starts {
+    /// The first and the last occurrence of each step, in order.
+    pub distinct: Vec<Start>,
+    /// The holder's last few timers, at which it renews.
+    pub last_timers: Vec<Start>,
+}
+
 /// The times of one tenure in a recorded run.
 #[derive(Clone, Copy)]
 pub(super) struct Turn {
@@ -126,30 +134,27 @@ impl Turn {
         run.roster.process(run.roster.process_of(self.owner))
     }
 
-    /// The starts of this tenure, in order.
-    pub fn starts(&self, run: &RunResult) -> Vec<Start> {
-        let mut distinct = first_and_last(self.every_start(run));
-        distinct.sort_by_key(|start| start.at);
-        distinct
-    }
-
-    /// The holder's last few timers, at which it renews.
-    pub fn last_timers(&self, run: &RunResult) -> Vec<Start> {
-        let timers = self.every_start(run).into_iter().rev().filter(|start| start.step.is_timer());
+    pub fn starts(&self, run: &RunResult) -> Starts {
+        let all = self.every_start(run);
+        let timers = all.iter().rev().filter(|start| start.step.is_timer()).cloned();
         let marked = |start: Start| Start { step: Step { is_after_timer: true, ..start.step }, ..start };
-        timers.take(LAST_TIMERS).map(marked).collect()
+        let last_timers = timers.take(LAST_TIMERS).map(marked).collect();
+        let mut distinct = first_and_last(all);
+        distinct.sort_by_key(|start| start.at);
+        Starts { distinct, last_timers }
     }
 
     fn every_start(&self, run: &RunResult) -> Vec<Start> {
-        let places = named(&run.places, &run.roster);
-        let inside = places.iter().filter(|it| (self.began..=self.ended).contains(&it.place.at));
+        let places = named_in_order(&run.places, &run.roster);
+        let inside =
+            places.skip_while(|it| it.place.at < self.began).take_while(|it| it.place.at <= self.ended);
         let mut all = vec![self.start_at(self.began, Actor::Holder, Action::Begin)];
         let mut previous = None;
         for place in inside {
             // A fault cannot come between the steps of one instant, unless it waits for the sending of a message.
             let moment = Some((place.place.at, place.process));
             let is_apart = std::mem::replace(&mut previous, moment) != moment;
-            let Some(start) = self.start_of(place, run) else { continue };
+            let Some(start) = self.start_of(&place, run) else { continue };
             if let (Action::Message(label), Actor::ServerForHolder, true) =
                 (&start.step.action, start.step.actor, is_apart)
             {
@@ -223,7 +228,7 @@ fn first_and_last(all: Vec<Start>) -> Vec<Start> {
         let is_of_holder = phase == Phase::Holding && matches!(actor, Actor::Holder | Actor::ServerForHolder);
         has_timer_fired |= start.step.is_timer();
         start.step.is_after_timer = is_of_holder && has_timer_fired;
-        if first.iter().all(|known| known.step != start.step) {
+        if first.iter().rev().all(|known| known.step != start.step) {
             first.push(start);
         } else if start.step.actor != Actor::Rival && start.step.actor != Actor::Server {
             start.step.is_last = true;
@@ -287,7 +292,7 @@ pub(super) fn hits_client(target: &Target, plan: &Plan) -> bool {
 pub fn placements(axis: Axis, baseline: &Plan, run: &RunResult, size: u64) -> Vec<Vec<PlannedFault>> {
     let turn = Turn::all_in(run)[0];
     let mut all = Vec::new();
-    for start in turn.starts(run) {
+    for start in turn.starts(run).distinct {
         for what in axis.faults(baseline).into_iter().filter(|it| start.suits(it, baseline, Some(axis))) {
             let fault = start
                 .place(numbered(1, &Placement::At(Span::ZERO), [what]).remove(0), Some(turn.client(run)));

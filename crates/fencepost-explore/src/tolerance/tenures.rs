@@ -156,6 +156,7 @@ impl Tenures {
 }
 
 impl Tenure {
+    /// Leaves the starts and the usual events empty, because only one tenure of a run needs them.
     fn of(runner: &Runner<'_>, world: &Arc<World>, run: &RunResult, turn: &Turn) -> Tenure {
         let (mut voters, mut expires) = (BTreeSet::new(), Instant::NEVER);
         for event in run.history.iter().take_while(|event| event.at <= turn.released) {
@@ -179,9 +180,9 @@ impl Tenure {
             fixed: Vec::new(),
             client,
             voters,
-            starts: turn.starts(run),
-            last_timers: turn.last_timers(run),
-            usual: kinds_in(run).collect(),
+            starts: Vec::new(),
+            last_timers: Vec::new(),
+            usual: BTreeSet::new(),
             first_grant: run
                 .measures
                 .as_ref()
@@ -249,8 +250,11 @@ pub(super) fn further_tenure(
     (speed, work, rivals): Recipe,
     number: u64,
 ) -> Result<Option<Rc<Tenure>>, String> {
-    let speed = [speed, Speed::Uneven, Speed::Drawn][number as usize % 3];
-    let rivals = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd][number as usize % 4];
+    // A slow network gives the longest overrun, but a rival needs a fast one to use it.
+    let speeds = [speed, Speed::Uneven, Speed::Drawn, Speed::Fastest, speed, Speed::Uneven, Speed::Drawn];
+    let speed = speeds[number as usize % speeds.len()];
+    let casts = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd, Rivals::Latecomer, rivals];
+    let rivals = casts[number as usize % casts.len()];
     let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
     let key = ((speed, work, rivals), number);
     if !runner.further_tenures.contains_key(&key) && !runner.is_over() {
@@ -272,11 +276,14 @@ fn record(runner: &mut Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
     }
     let turns = Turn::all_in(&run);
     let with_rival = turns.len().saturating_sub(1).min(rivals.tenures() as usize);
-    let later =
-        turns.iter().take(with_rival).skip(1).map(|turn| (true, Tenure::of(runner, &world, &run, turn)));
-    let weakest = later.min_by_key(|(_, tenure)| (!tenure.shape.is_named, tenure.weakness()));
-    let (is_later, mut tenure) =
-        weakest.unwrap_or_else(|| (false, Tenure::of(runner, &world, &run, &turns[0])));
+    let numbered = |index: usize| (index, Tenure::of(runner, &world, &run, &turns[index]));
+    let weakest = (1..with_rival).map(numbered).min_by_key(|(_, it)| (!it.shape.is_named, it.weakness()));
+    let (index, mut tenure) = weakest.unwrap_or_else(|| numbered(0));
+    let is_later = index > 0;
+    let starts = turns[index].starts(&run);
+    tenure.starts = starts.distinct;
+    tenure.last_timers = starts.last_timers;
+    tenure.usual.extend(kinds_in(&run));
     if let Work::BeforeTimer(_) = work {
         // Only its last call and the step before that are kept. Its other steps are those of the longest work.
         let last_call = tenure.released.since(Instant::START).saturating_sub(exchange(&world.plan));

@@ -10,7 +10,7 @@ use fencepost_model::{
     TenureEvent, Violation, property_name,
 };
 use fencepost_scenario::ClaimLimits;
-use fencepost_sim::{FaultOutcome, OUTLINE_LIMIT, RunBuffers, RunResult};
+use fencepost_sim::{FaultOutcome, OUTLINE_LIMIT, Outline, RunBuffers, RunResult};
 use fencepost_sweep::Harm;
 use fencepost_sweep::store::is_safety;
 use std::collections::BTreeMap;
@@ -78,28 +78,28 @@ pub(super) struct Rig<'r, 'a> {
 
 impl Rig<'_, '_> {
     /// Runs a candidate. If the holder outlasts its lock unharmed, the latecomer comes again, just in time for that.
-    pub fn runs(&mut self, candidate: &Candidate, is_outlined: bool) -> Result<Runs, String> {
+    pub fn runs(&mut self, candidate: &Candidate, outline: Option<Outline>) -> Result<Runs, String> {
         let Candidate { world, faults, began, .. } = candidate;
         let mut plan = Plan { faults: faults.clone(), ..world.plan.clone() };
-        let Some(latecomer) = world.latecomer else { return self.cast(plan, world.cast, is_outlined) };
+        let Some(latecomer) = world.latecomer else { return self.cast(plan, world.cast, outline) };
         plan.workload.last_arrives = Some(latecomer.arrival(&plan, *began));
-        let mut runs = self.cast(plan.clone(), world.cast, is_outlined)?;
+        let mut runs = self.cast(plan.clone(), world.cast, outline)?;
         let overruns = runs[0].1.measures.as_ref().map(|it| it.overruns).unwrap_or_default();
         for (harm, arrival) in latecomer.arrivals_for(overruns, &plan, *began) {
             let is_done = runs.iter().any(|(_, run)| does(run, harm));
             if !is_done && plan.workload.last_arrives.replace(arrival) != Some(arrival) {
-                runs.extend(self.cast(plan.clone(), world.cast, false)?);
+                runs.extend(self.cast(plan.clone(), world.cast, None)?);
             }
         }
         Ok(runs)
     }
 
-    fn cast(&mut self, mut plan: Plan, cast: Cast, is_outlined: bool) -> Result<Runs, String> {
+    fn cast(&mut self, mut plan: Plan, cast: Cast, outline: Option<Outline>) -> Result<Runs, String> {
         self.stage.set_length(&mut plan, cast);
         self.within.iter().for_each(|limits| limits.apply_to(&mut plan));
         match cast {
-            Cast::Duel { .. } => self.duel(plan, is_outlined),
-            Cast::Crowd { .. } | Cast::AsWritten => self.whole(plan, is_outlined),
+            Cast::Duel { .. } => self.duel(plan, outline),
+            Cast::Crowd { .. } | Cast::AsWritten => self.whole(plan, outline),
         }
     }
 
@@ -113,8 +113,8 @@ impl Rig<'_, '_> {
     }
 
     /// Runs a plan to its end.
-    fn whole(&mut self, plan: Plan, is_outlined: bool) -> Result<Runs, String> {
-        let (mut plan, how) = (Arc::new(plan), SearchRun { early_tail: false, is_outlined });
+    fn whole(&mut self, plan: Plan, outline: Option<Outline>) -> Result<Runs, String> {
+        let (mut plan, how) = (Arc::new(plan), SearchRun { early_tail: false, outline });
         let mut run = self.run_once(&plan, how)?;
         // The end of a run restarts every server. A crash that it cuts short would be harsher than its size.
         let back = faults_end(&plan, &run, |impact| impact == FaultImpact::Crash);
@@ -131,9 +131,9 @@ impl Rig<'_, '_> {
     /// Runs a duel only until its clients have finished, which saves the time in which idle servers talk to each other.
     ///
     /// It is run again with the scenario's clients if a rival has left, or if a fault that cannot move did not strike.
-    fn duel(&mut self, plan: Plan, is_outlined: bool) -> Result<Runs, String> {
+    fn duel(&mut self, plan: Plan, outline: Option<Outline>) -> Result<Runs, String> {
         let mut plan = Arc::new(plan);
-        let mut run = self.judged_as_duel(&plan, SearchRun { early_tail: true, is_outlined })?;
+        let mut run = self.judged_as_duel(&plan, SearchRun { early_tail: true, outline })?;
         if violations(&run).any(Violation::ends_the_run) {
             return Ok(vec![(plan, run)]);
         }
@@ -148,10 +148,10 @@ impl Rig<'_, '_> {
             Arc::make_mut(&mut plan).length = plan.length.min(Span::from_millis(over.as_millis() + 1));
             // A replay has no early end, so it is the same only up to there.
             if last >= tail_began {
-                run = self.judged_as_duel(&plan, SearchRun { early_tail: false, is_outlined })?;
+                run = self.judged_as_duel(&plan, SearchRun { early_tail: false, outline })?;
             }
         }
-        let again = again.map(|plan| self.whole(plan, false)).transpose()?;
+        let again = again.map(|plan| self.whole(plan, None)).transpose()?;
         Ok([(plan, run)].into_iter().chain(again.into_iter().flatten()).collect())
     }
 

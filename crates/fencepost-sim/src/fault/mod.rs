@@ -24,6 +24,7 @@ pub use place::{FaultPlace, FaultPlaceKind};
 pub use schedule::FaultOutcome;
 
 use crate::network::Partition;
+use crate::topology::Outline;
 use fencepost_model::{Fault, Instant, MachineId, Plan, ProcessId};
 use message::MessageFault;
 use point::PointFaults;
@@ -49,6 +50,8 @@ pub(crate) struct Faults {
     /// The places in the run so far where a fault could be injected; `None` unless the run was asked to list
     /// them.
     places: Option<Vec<FaultPlace>>,
+    /// Whether `places` gets more than the requests of clients.
+    lists_all_places: bool,
 }
 
 struct FaultState {
@@ -64,7 +67,8 @@ struct FaultState {
 }
 
 impl Faults {
-    pub fn begin(&mut self, lists_places: bool) {
+    pub fn begin(&mut self, lists_places: bool, outline: Option<Outline>) {
+        self.lists_all_places = lists_places && outline != Some(Outline::Requests);
         self.places = lists_places.then(Vec::new);
     }
 
@@ -88,6 +92,7 @@ impl Faults {
             places: _,
             hangs: _,
             kind_of_command: _,
+            lists_all_places: _,
         } = self;
         triggered.clear();
         due.clear();

@@ -71,7 +71,8 @@ impl WorldState {
         label: &'static str,
         is_datagram: bool,
     ) {
-        if self.faults.places.is_some() && !self.in_tail {
+        let is_wanted = || self.faults.lists_all_places || self.machines[source].role == ProcessRole::Client;
+        if self.faults.places.is_some() && !self.in_tail && is_wanted() {
             let next_timer = self.next_timer_of(target);
             let arrives = None;
             self.list_place(FaultPlaceKind::Sent { label, source, target, is_datagram, next_timer, arrives });

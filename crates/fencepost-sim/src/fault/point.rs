@@ -93,7 +93,7 @@ impl WorldState {
     /// all places where a fault could be injected.
     #[inline]
     pub fn watches_points(&self, kind: PointKind) -> bool {
-        self.faults.points.wait_for(kind) || self.faults.places.is_some()
+        self.faults.points.wait_for(kind) || self.faults.lists_all_places
     }
 
     /// Arms a fault to fire at an injection point. `passed` is the number of matching points that have
@@ -154,7 +154,7 @@ impl WorldState {
         if self.in_tail {
             return;
         }
-        if self.faults.places.is_some() {
+        if self.faults.lists_all_places {
             self.list_place(FaultPlaceKind::Point {
                 kind,
                 process,

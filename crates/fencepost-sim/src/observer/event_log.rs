@@ -93,6 +93,10 @@ impl EventLog {
         self.news.as_ref().map_or(Instant::NEVER, |news| news.last)
     }
 
+    pub fn last_fault(&self) -> Instant {
+        self.news.as_ref().map_or(Instant::NEVER, |news| news.last_fault)
+    }
+
     /// The owners that work under a lock. Empty unless the log follows the news.
     pub fn holders(&self) -> &[OwnerId] {
         self.news.as_ref().map_or(&[], |news| &news.holders)

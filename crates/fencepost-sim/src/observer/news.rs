@@ -13,6 +13,8 @@ type GrantChange = (Discriminant<TenureEvent>, Option<NodeId>, Option<EndReason>
 pub(crate) struct News {
     /// The time of the last event that was news.
     pub last: Instant,
+    /// The time at which a fault last began or ended, or a process stopped or started.
+    pub last_fault: Instant,
     /// The owners that have got a lock, and have not yet called release.
     pub holders: Vec<OwnerId>,
     /// The changes of grants since the last other news. A poll can win and give back a minority again and again.
@@ -35,6 +37,9 @@ impl News {
         };
         if is_news {
             self.last = event.at;
+        }
+        if let EventKind::World(_) = event.kind {
+            self.last_fault = event.at;
         }
         is_news
     }

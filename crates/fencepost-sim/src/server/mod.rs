@@ -121,6 +121,12 @@ impl<'a> ServerContext<'a> {
         self.state.idle.is_allowed()
     }
 
+    /// The time since a fault last began or ended. It may only decide how soon a repeating timer settles.
+    #[doc(hidden)]
+    pub fn time_since_fault(&self) -> Span {
+        self.state.now.since(self.state.observer.log.last_fault())
+    }
+
     pub fn disk(&mut self) -> &mut Disk {
         &mut self.state.machines[machine_of(self.process)].disk
     }

@@ -95,7 +95,7 @@ impl WorldState {
         machines.begin(roster);
         clients.begin(roster);
         network.begin(roster.processes.len(), plan.tcp_schedule());
-        faults.begin(log.lists_places());
+        faults.begin(log.lists_places(), topology.outline);
         WorldState {
             now: Instant::START,
             queue,

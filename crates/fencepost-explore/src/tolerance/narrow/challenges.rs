@@ -20,6 +20,8 @@ const NOTICEABLE: u64 = 33;
 const PROBES: [u64; 3] = [2, 8, 64];
 /// The start of a fault is moved by its size, divided by each of these.
 const SHIFTS: [i64; 4] = [2, 3, 6, 16];
+/// If luck decides, it is also moved to this many even places on either side, to meet the servers' timers in each phase.
+const PHASES: i64 = 24;
 /// A server that counts in milliseconds has ended a lease after this time.
 const EXPIRY_STEP: Span = Span::from_millis(2);
 
@@ -88,8 +90,11 @@ impl Narrower<'_, '_> {
     fn with_other_starts(&mut self, mut edge: Edge, limit: u64, kind: FaultKind) -> Result<Edge, String> {
         while kind != FaultKind::Drift && !self.runner.target.variant.kind.is_real() {
             let safe = edge.safe;
-            let shifts =
-                SHIFTS.into_iter().flat_map(|divisor| [-1, 1].map(|sign| sign * safe as i64 / divisor));
+            let mut distances = Vec::from(SHIFTS.map(|divisor| safe as i64 / divisor));
+            if self.runner.has_promotion && self.is_about_safety(&edge.lead) {
+                distances.extend((1..=PHASES).map(|phase| safe as i64 / PHASES * phase));
+            }
+            let shifts = distances.into_iter().flat_map(|distance| [-distance, distance]);
             let moved = Vec::from_iter(shifts.filter_map(|by| edge.lead.shifted(by)));
             edge = self.confirmed(edge, limit, kind, &moved)?;
             if edge.safe == safe {

@@ -2,6 +2,7 @@
 
 use super::{Surveyor, by_involvement};
 use crate::tolerance::candidate::{Candidate, Purpose, Runner};
+use crate::tolerance::ends::End;
 use crate::tolerance::faults::{duration, is_crash, origin, size_of};
 use fencepost_model::{Instant, Placement, PlannedFault, Span};
 use std::collections::BTreeSet;
@@ -19,7 +20,8 @@ impl Surveyor<'_, '_> {
         };
         let first = Vec::from_iter(self.survey.watched.iter().map(|(it, _)| it).filter(is_new).cloned());
         let Some(mut count) = first.first().map(|it| it.faults.len()) else { return Ok(()) };
-        let (mut spread, mut repeated, mut overlapping) = (first.clone(), first.clone(), first);
+        let mut repeated = [first.clone(), self.just_unnoticed(&first)].concat();
+        let (mut spread, mut overlapping) = (first.clone(), first);
         for _ in 1..MOST_FAULTS {
             if self.has_damage() {
                 break;
@@ -39,6 +41,18 @@ impl Surveyor<'_, '_> {
             count += 1;
         }
         Ok(())
+    }
+
+    /// The faults that end just before they cause an event, once for each kind of event. Several of them may put that
+    /// event off for longer than a larger fault does.
+    fn just_unnoticed(&self, watched: &[Candidate]) -> Vec<Candidate> {
+        let mut seen = BTreeSet::new();
+        let ends = watched.iter().flat_map(|candidate| self.ends_of(candidate));
+        let is_new = |(end, it): &(End, Candidate)| {
+            matches!(end, End::Before(_))
+                && seen.insert((*end, it.aim.as_ref().map(|aim| (aim.group, aim.step.phase))))
+        };
+        ends.filter(is_new).map(|(_, candidate)| candidate).collect()
     }
 
     /// The candidate with each further fault that can begin together with its last.
