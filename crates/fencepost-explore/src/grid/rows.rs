@@ -73,7 +73,7 @@ pub fn search_rows(
         let mut search = RowSearch::run(&target, engine);
         let is_whole = !stop.is_raised();
         let failed = |harm| swept.iter().flat_map(move |it| first_seed_with(harm, &it.rows[*row]));
-        let limits = Vec::from_iter(Harm::all().filter_map(|harm| search.limit(harm, failed(harm))));
+        let limits = search.limits(failed);
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
         let store_in = |store| stored(catalogue, (&search, &limits), &target, &chosen.called, store);
         let stored = store.filter(|_| is_whole).map(store_in).transpose()?;
@@ -134,13 +134,13 @@ pub(crate) fn story_plan(
     let further = scenario.seeds.min(SEEDS)..scenario.seeds.max(SEEDS);
     let found = match story {
         Story::Harm(harm) => {
-            let limit = search.limit(harm, further);
-            search.story(harm, limit.as_ref())
+            let limits = search.limits(|asked| if asked == harm { further.clone() } else { 0..0 });
+            search.story(harm, limits.iter().find(|limit| limit.harm == harm))
         }
         _ => {
-            let mut limits = Vec::from_iter(Harm::all().filter_map(|harm| search.limit(harm, [])));
+            let mut limits = search.limits(|_| []);
             if limits.is_empty() {
-                limits.extend(Harm::all().filter_map(|harm| search.limit(harm, further.clone())));
+                limits = search.limits(|_| further.clone());
             }
             smallest(&limits).map(|limit| limit.found.clone())
         }
@@ -162,7 +162,7 @@ fn stored(
         .chunk_by(|one, next| Harm::of_property(one.property) == Harm::of_property(next.property))
     {
         let harm = Harm::of_property(same[0].property);
-        let limit = limits.iter().find(|limit| Harm::of_property(limit.found.property) == harm);
+        let limit = limits.iter().find(|limit| limit.harm == harm);
         let story = search.story(harm, limit).expect("the search has found this harm");
         let others =
             same.iter().filter(|it| (it.property, &it.standing) != (story.property, &story.standing));

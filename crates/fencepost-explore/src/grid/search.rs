@@ -3,7 +3,7 @@
 use super::margin::stored_margin;
 use super::{Harm, severity};
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
-use crate::tolerance::{Answer, Precision, Question, Search, Sizes, broken_in, remove_clients};
+use crate::tolerance::{Answer, Limit, Precision, Question, Search, Sizes, broken_in, remove_clients};
 use fencepost_model::Plan;
 use fencepost_sweep::store::StoredMargin;
 use fencepost_sweep::{Crash, StandingKind, catch_panic};
@@ -24,6 +24,8 @@ pub(super) struct HarmLimit {
     pub margin: Option<StoredMargin>,
     /// The run that fails just beyond the margin, with only the faults and the clients that it needs.
     pub found: FoundViolation,
+    pub harm: Harm,
+    limit: Limit,
 }
 
 impl<'r, 'a> RowSearch<'r, 'a> {
@@ -44,8 +46,23 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         found
     }
 
+    /// The limits of all harms that are done, the worst first. The runs for one harm count for the others too.
+    pub fn limits<S: IntoIterator<Item = u64>>(&mut self, seeds: impl Fn(Harm) -> S) -> Vec<HarmLimit> {
+        let mut limits = Vec::from_iter(Harm::all().filter_map(|harm| self.limit(harm, seeds(harm))));
+        for earlier in limits.iter_mut().rev() {
+            let harm = earlier.harm;
+            if self.search.disproves(&earlier.limit, &|property| Harm::of_property(property) == harm) {
+                match self.limit(harm, []) {
+                    Some(stricter) => *earlier = stricter,
+                    None => earlier.margin = None,
+                }
+            }
+        }
+        limits
+    }
+
     /// Asks for the margin of a harm; `None` if it is not done. `seeds` are tried if the search has not found it.
-    pub fn limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
+    fn limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
         if self.findings.has_fatal_run() || self.findings.first_crash.is_some() {
             return None;
         }
@@ -74,7 +91,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         let mut margin = stored_margin(self.target, &limit, &found);
         margin.runs = self.search.runs() - runs;
         let is_vouched_for = margin.safe.is_none() || answer.doubt.is_none();
-        Some(HarmLimit { margin: is_vouched_for.then_some(margin), found })
+        Some(HarmLimit { margin: is_vouched_for.then_some(margin), found, harm, limit })
     }
 
     /// `None` if fencepost itself has panicked, which makes the cell unclear.

@@ -162,6 +162,8 @@ pub(super) struct Runner<'a> {
     stop: &'a StopFlag,
     outcomes: BTreeMap<(u64, u64), Outcome>,
     pub findings: SearchFindings,
+    /// The candidates that broke anything while some harm was narrowed. They count for the other harms too.
+    pub failed_in_narrowing: Vec<Candidate>,
     pub runs: u64,
     pub steps: u64,
     buffers: RunBuffers,
@@ -197,6 +199,7 @@ impl<'a> Runner<'a> {
             stop,
             outcomes: BTreeMap::new(),
             findings: SearchFindings::default(),
+            failed_in_narrowing: Vec::new(),
             runs: 0,
             steps: 0,
             buffers: RunBuffers::default(),
@@ -322,6 +325,9 @@ impl<'a> Runner<'a> {
             let trials = self.trials(batch, purpose);
             for (candidate, trial) in batch.iter().zip(trials).take_while(|_| !self.stop.is_raised()) {
                 let outcome = self.note(candidate, trial?, purpose);
+                if purpose == Purpose::Narrow && !outcome.broken.is_empty() {
+                    self.failed_in_narrowing.push((*candidate).clone());
+                }
                 self.outcomes.insert(candidate.key(), outcome);
             }
         }

@@ -205,6 +205,13 @@ impl<'a> Search<'a> {
         Ok(Answer { limit, doubt: self.doubt(question.harm) })
     }
 
+    /// Whether a later question has met the harm of this limit on its safe side. Then it has to be asked again.
+    pub(crate) fn disproves(&self, limit: &Limit, harm: Wanted<'_>) -> bool {
+        let Some((kind, safe)) = limit.kind.zip(limit.safe) else { return false };
+        let sizes = if limit.is_upper() { safe..=u64::MAX } else { 0..=safe };
+        narrow::failed_before(&self.runner, harm, (kind, limit.faults as usize), sizes).next().is_some()
+    }
+
     /// A limit vouches for all sizes on its safe side. Returns those that the scenario's range may lack.
     fn unsurveyed(&self, limit: &Limit, surveyed: Sizes) -> Option<Sizes> {
         let (kind, safe) = limit.kind.zip(limit.safe)?;

@@ -7,13 +7,14 @@ mod challenges;
 
 use super::candidate::{BATCH, Candidate, Purpose, Runner};
 use super::faults::{is_crash, origin, size_of};
-use super::survey::{Survey, affordable};
+use super::survey::{SERIES, Survey, affordable};
 use super::tenures::Tenures;
 use super::trial::broken_in;
-use super::{Limit, Question, Sizes};
+use super::{Limit, Question, Sizes, Wanted};
 use fencepost_model::{Fault, FaultKind, Plan, PlannedFault, Quantity, Span, Standing};
 use fencepost_sweep::severity;
 use std::collections::BTreeSet;
+use std::ops::RangeInclusive;
 
 /// The number of failing candidates from which faults are taken away, to find the fewest.
 const TRIMMED: usize = 4;
@@ -66,6 +67,20 @@ pub(super) fn limit(
     let safe = (edge.safe != edge.breaks && is_needed && !is_rare).then_some(edge.safe);
     let kind = if is_needed { Some(kind) } else { narrower.varied_kind(&lead) };
     narrower.limit(&lead, kind, safe).map(Some)
+}
+
+/// The runs of earlier questions that did this harm with these sizes, and with at most so many faults of this kind.
+pub(super) fn failed_before<'r>(
+    runner: &'r Runner<'_>,
+    harm: Wanted<'r>,
+    (kind, most): (FaultKind, usize),
+    sizes: RangeInclusive<u64>,
+) -> impl Iterator<Item = &'r Candidate> {
+    runner.failed_in_narrowing.iter().filter(move |candidate| {
+        runner.size(candidate, kind).is_some_and(|size| sizes.contains(&size))
+            && (1..=most).contains(&runner.count(candidate, kind))
+            && runner.known(candidate).is_some_and(|outcome| outcome.does(harm))
+    })
 }
 
 impl Narrower<'_, '_> {
@@ -150,9 +165,14 @@ impl Narrower<'_, '_> {
 
     /// The candidates that may do the harm at a size at which the lead does not, with no more faults than it has.
     fn suspects(&self, lead: &Candidate, kind: FaultKind) -> Vec<Candidate> {
-        let Survey { watched, harmful, crowds, .. } = self.survey;
+        let Survey { watched, harmful, crowds, crowds_with_other_faults, .. } = self.survey;
         let akin = watched.iter().filter(|(_, class)| class.is_some_and(|it| harmful.contains(&it)));
-        let all = self.failing.iter().chain(akin.map(|(candidate, _)| candidate)).chain(crowds);
+        let all = self
+            .failing
+            .iter()
+            .chain(akin.map(|(candidate, _)| candidate))
+            .chain(crowds)
+            .chain(crowds_with_other_faults);
         let most = self.runner.count(lead, kind);
         let mut seen = BTreeSet::new();
         let all =
@@ -174,9 +194,11 @@ impl Narrower<'_, '_> {
         let most = self.runner.count(lead, kind);
         let is_comparable = |it: &&Candidate| (1..=most).contains(&self.runner.count(it, kind));
         let sized = |it: &Candidate| Some((self.runner.size(it, kind)?, it.clone()));
-        let known = Vec::from_iter(
+        let mut known = Vec::from_iter(
             [lead].into_iter().chain(self.failing.iter().filter(is_comparable)).filter_map(sized),
         );
+        let sizes = limit.min(known[0].0)..=limit.max(known[0].0);
+        known.extend(failed_before(self.runner, self.question.harm, (kind, most), sizes).filter_map(sized));
         let (breaks, lead) =
             known.iter().min_by_key(|(size, _)| size.abs_diff(limit)).expect("the lead has a size").clone();
         let mut edge = self.halved(Edge { safe: limit, breaks, lead }, kind, 1)?;
@@ -289,7 +311,6 @@ impl Narrower<'_, '_> {
 
 /// The candidate with at most so many faults of this kind: as it is, or with each of its first few series of them.
 fn with_at_most(candidate: &Candidate, kind: FaultKind, most: usize, count: usize) -> Vec<Candidate> {
-    const SERIES: usize = 3;
     if count <= most {
         return vec![candidate.clone()];
     }

@@ -1,6 +1,6 @@
 //! Runs with all of the scenario's clients, whose faults come at their drawn times.
 
-use super::Surveyor;
+use super::{SERIES, Surveyor};
 use crate::tolerance::Sizes;
 use crate::tolerance::candidate::{BATCH, Candidate, World};
 use crate::tolerance::faults::{is_crash, resize, size_of};
@@ -109,17 +109,20 @@ impl Surveyor<'_, '_> {
     }
 
     /// A crowd with faults whose sizes are those of this survey. For an axis, it keeps one of its faults.
-    fn drawn(&self, number: u64) -> Candidate {
+    fn drawn(&mut self, number: u64) -> Candidate {
         let (world, mut faults) = draw_crowd(self.runner, number);
-        if self.runner.faults.axis.is_some() && !faults.is_empty() {
-            faults = vec![faults.swap_remove(number as usize % faults.len())];
-        }
         if let Sizes::Between { least, most } = self.sizes {
             for fault in &mut faults {
                 let size = size_of(&fault.what).map(|size| size.clamp(least, most));
                 size.into_iter().for_each(|size| resize(&mut fault.what, size));
             }
         }
-        Candidate::unaimed(Arc::new(world), faults)
+        let crowd = Candidate::unaimed(Arc::new(world), faults);
+        if self.runner.faults.axis.is_none() || crowd.faults.is_empty() {
+            return crowd;
+        }
+        let with_only = |fault: &PlannedFault| crowd.with_faults(vec![fault.clone()]);
+        self.survey.crowds_with_other_faults.extend(crowd.faults.iter().take(SERIES).map(with_only));
+        with_only(&crowd.faults[number as usize % crowd.faults.len()])
     }
 }

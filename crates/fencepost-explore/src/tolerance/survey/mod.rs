@@ -20,6 +20,8 @@ use std::sync::Arc;
 const LEADS: usize = 3;
 /// The number of candidates in each round for real programs, whose runs take seconds.
 const REAL_ROUND: usize = 24;
+/// The number of choices of faults that are tried from a run that has too many.
+pub(super) const SERIES: usize = 3;
 
 #[derive(Clone, Default)]
 pub(super) struct Survey {
@@ -35,6 +37,8 @@ pub(super) struct Survey {
     pub overrunning: Vec<Candidate>,
     /// The runs with all of the scenario's clients, and with faults at their drawn times.
     pub crowds: Vec<Candidate>,
+    /// For an axis, a crowd keeps one of its faults. These are the same runs with another one, as the grid tries them.
+    pub crowds_with_other_faults: Vec<Candidate>,
 }
 
 struct Surveyor<'r, 'a> {
