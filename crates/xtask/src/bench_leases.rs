@@ -2,23 +2,16 @@
 //! with each shipped lock alone.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
 use std::{env, fs, io};
 
 use crate::bench_grid::release_program;
-use crate::bench_systems::time_and_memory;
+use crate::cost::{MAX_MEGABYTES, MeasuredCommand};
 
-const MAX_MEGABYTES: u64 = 300;
 /// The most processor time for the answer about one lock.
 const MAX_SECONDS: f64 = 20.0;
 
 /// The options of `compare`, each with the share of the baseline's processor time that it may take.
 const JOBS: [(&str, f64); 2] = [("--lease 30s --work 20s", 0.6), ("--lease 10m", 0.25)];
-
-struct Cost {
-    processor_seconds: f64,
-    megabytes: u64,
-}
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let no_baseline = || io::Error::other("set FENCEPOST_BASELINE to a release build of f9526dda");
@@ -34,7 +27,7 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
             ));
         }
     }
-    let mut names = [listed(&program, "locks")?, listed(&program, "presets")?].concat();
+    let mut names = crate::shipped::locks(&program)?;
     names.push("shedlock --lease 30m".to_owned());
     for name in names {
         let cost = compare("this build", &program, &name)?;
@@ -45,39 +38,12 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     Ok(misses)
 }
 
-fn compare(build: &str, program: &Path, arguments: &str) -> io::Result<Cost> {
-    let (folder, before) = (tempfile::tempdir()?, seconds_of_children()?);
+fn compare(build: &str, program: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
+    let result = MeasuredCommand::run(program, &format!("compare {arguments}"))?;
     // Exit code 1 or 2 is an answer too, for example about the lock `none`.
-    let mut command = Command::new("sh");
-    command
-        .args(["-c", r#""$@" || [ $? -le 2 ]"#, "sh"])
-        .arg(program)
-        .arg("compare")
-        .args(arguments.split(' '));
-    let (seconds, megabytes) = time_and_memory(command.current_dir(&folder).stderr(Stdio::null()))?;
-    let processor_seconds = seconds_of_children()? - before;
-    println!(
-        "{arguments:<24}{build:<11}{seconds:>6.1} s, {processor_seconds:>6.1} s of processor time {megabytes:>4} MB"
-    );
-    Ok(Cost { processor_seconds, megabytes })
-}
-
-/// The names that `fencepost list` prints for this topic.
-fn listed(program: &Path, topic: &str) -> io::Result<Vec<String>> {
-    let output = Command::new(program).args(["list", topic]).output()?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    let rows = text.lines().filter_map(|line| line.strip_prefix("  ")?.split_once("  "));
-    let names = Vec::from_iter(rows.map(|(name, _)| name.to_owned()).filter(|name| !name.is_empty()));
-    if names.is_empty() {
-        Err(io::Error::other(format!("`list {topic}` prints no names")))
-    } else {
-        Ok(names)
+    if result.code > 2 {
+        return Err(io::Error::other(format!("`compare {arguments}` ended with {}", result.code)));
     }
-}
-
-/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5), which count hundredths.
-fn seconds_of_children() -> io::Result<f64> {
-    let stat = fs::read_to_string("/proc/self/stat")?;
-    let fields = stat.rsplit(')').next().unwrap_or_default().split_whitespace();
-    Ok(fields.skip(13).take(2).filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / 100.0)
+    println!("{arguments:<24}{build:<11}{}", result.figures());
+    Ok(result)
 }

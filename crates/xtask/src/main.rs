@@ -1,4 +1,4 @@
-//! The project's own tasks: `cargo xtask test`, `tidy`, `programs`, `libraries`, `packages`,
+//! The project's own tasks: `cargo xtask test`, `tidy`, `shipped`, `programs`, `libraries`, `packages`,
 //! `gallery`, `bench`, `slurm`, `conformance`, `arm` and `dist`.
 //!
 //! This crate depends on no other crate of the project, so it works even if they do not compile.
@@ -16,6 +16,7 @@ mod bench_systems;
 mod bench_try;
 mod bench_verify;
 mod conformance;
+mod cost;
 mod dist;
 mod gallery;
 mod gate;
@@ -25,6 +26,7 @@ mod outcome;
 mod packages;
 mod process;
 mod programs;
+mod shipped;
 mod slurm;
 mod tidy;
 mod tools;
@@ -69,6 +71,11 @@ enum Task {
     },
     /// Check the project's own rules
     Tidy,
+    /// Run each suite, and `verify` and `compare` for each model and preset; fail on any unexpected verdict
+    Shipped {
+        /// Run only the commands with one of these words, such as `verify`, `zoo` or `redlock` [default: all]
+        words: Vec<String>,
+    },
     /// Install what the example programs need, and list the programs for tests
     Programs {
         /// Prepare every project, not only those that tests use
@@ -131,6 +138,7 @@ fn main() -> ExitCode {
             gate::run(&root, tier.unwrap_or(Tier::Whole), partition, after.as_deref())
         }
         Task::Tidy => tidy::run(&root),
+        Task::Shipped { words } => shipped::run(&root, &words),
         Task::Programs { all, lint } => {
             let selection = if all { ProgramSelection::All } else { ProgramSelection::Tested };
             if lint { programs::services::lint(&root, selection) } else { programs::run(&root, selection) }

@@ -43,10 +43,11 @@ struct StepResult {
 pub fn run(root: &Path, tier: Tier, partition: Partition, log: Option<&Path>) -> TaskOutcome {
     let mut rows: Vec<StepResult> = Vec::new();
     let mut gate = Gate { root, tier, partition, needs: Needs::default(), compiles: true };
-    let wanted = Vec::from_iter(STEPS.iter().map(|(_, step)| step).filter(|step| gate.skips(step).is_none()));
+    let steps = Vec::from_iter(STEPS.iter().filter(|(_, step)| tier.has(step)));
+    let wanted = Vec::from_iter(steps.iter().map(|(_, step)| step).filter(|step| gate.skips(step).is_none()));
     std::thread::scope(|scope| {
-        for (number, (name, step)) in STEPS.iter().enumerate() {
-            let label = format!("[{}/{}] {name}", number + 1, STEPS.len());
+        for (number, (name, step)) in steps.iter().enumerate() {
+            let label = format!("[{}/{}] {name}", number + 1, steps.len());
             println!("\n{label}: {}", step.title());
             let (begun, mut tests) = (std::time::Instant::now(), TestResults::default());
             let is_workbench = matches!(step, StepAction::Workbench);
@@ -113,6 +114,7 @@ impl Gate<'_> {
         }
         Ok(match step {
             StepAction::Tidy => tidy::run(root),
+            StepAction::Shipped => crate::shipped::run(root, &[]),
             StepAction::Programs => {
                 let outcome =
                     programs::install_examples(root, if tier == Tier::Long { Swept } else { Tested });

@@ -22,6 +22,8 @@ pub enum StepAction {
     OtherDocTests,
     /// Repeats a few runs on other people's packages, and compares them with the stored results.
     KnownBugs,
+    /// Runs every suite, model and preset at its defaults. Only `--long` has this step.
+    Shipped,
     /// Runs cargo with these arguments. `cargo test` fails if no test ran.
     Cargo(BuildRuntime, &'static [&'static str]),
 }
@@ -96,6 +98,7 @@ pub const STEPS: &[(&str, StepAction)] = &[
             ],
         ),
     ),
+    ("shipped", StepAction::Shipped),
     ("documentation", StepAction::Cargo(Madsim, &["doc", "--workspace", "--no-deps"])),
 ];
 
@@ -130,6 +133,7 @@ impl StepAction {
     pub fn title(&self) -> String {
         match self {
             StepAction::Tidy => "cargo xtask tidy".into(),
+            StepAction::Shipped => "cargo xtask shipped".into(),
             StepAction::Programs => "cargo xtask programs".into(),
             StepAction::ServiceLints => "cargo xtask programs --lint".into(),
             StepAction::ShellLints => format!("shellcheck {}", SCRIPTS.join(" ")),

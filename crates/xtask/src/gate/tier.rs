@@ -16,6 +16,11 @@ pub enum Tier {
 }
 
 impl Tier {
+    /// Whether the step is listed at all.
+    pub fn has(self, step: &StepAction) -> bool {
+        self == Tier::Long || !matches!(step, StepAction::Shipped)
+    }
+
     /// The option that leaves this step out; `None` if the step runs.
     pub fn skips(self, step: &StepAction) -> Option<&'static str> {
         match (self, step) {

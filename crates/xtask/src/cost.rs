@@ -1,0 +1,47 @@
+//! Runs a command of fencepost in an empty folder, and measures its time and memory.
+
+use std::path::Path;
+use std::process::Command;
+use std::{fs, io};
+
+use crate::bench_systems::time_and_memory;
+
+/// The memory that one command may take.
+pub const MAX_MEGABYTES: u64 = 300;
+/// The shell keeps the output and the exit code. A command that takes 20 minutes gets the code 124.
+const SCRIPT: &str = r#"timeout --foreground --kill-after 10 1200 "$@" > output 2>&1; echo $? > code"#;
+
+pub struct MeasuredCommand {
+    pub code: u8,
+    pub output: String,
+    pub seconds: f64,
+    pub processor_seconds: f64,
+    pub megabytes: u64,
+}
+
+impl MeasuredCommand {
+    /// Spaces separate the `arguments`. No other child of this process may end meanwhile.
+    pub fn run(program: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
+        let folder = tempfile::tempdir()?;
+        let mut command = Command::new("sh");
+        command.args(["-c", SCRIPT, "sh"]).arg(program).args(arguments.split(' ')).current_dir(&folder);
+        let before = seconds_of_children()?;
+        let (seconds, megabytes) = time_and_memory(&mut command)?;
+        let processor_seconds = seconds_of_children()? - before;
+        let read = |name| fs::read_to_string(folder.path().join(name));
+        let code = read("code")?.trim().parse().map_err(io::Error::other)?;
+        Ok(MeasuredCommand { code, output: read("output")?, seconds, processor_seconds, megabytes })
+    }
+
+    pub fn figures(&self) -> String {
+        let MeasuredCommand { seconds, processor_seconds, megabytes, .. } = self;
+        format!("{seconds:>6.1} s, {processor_seconds:>6.1} s of processor time {megabytes:>4} MB")
+    }
+}
+
+/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5), which count hundredths.
+fn seconds_of_children() -> io::Result<f64> {
+    let stat = fs::read_to_string("/proc/self/stat")?;
+    let fields = stat.rsplit(')').next().unwrap_or_default().split_whitespace();
+    Ok(fields.skip(13).take(2).filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / 100.0)
+}
