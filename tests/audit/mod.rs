@@ -122,6 +122,22 @@ fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
     assert!(is_small, "the server wakes just after the lease has ended");
 }
 
+/// The holder in a plan of format 3 backs off like its eight rivals, and loses its lease without a fault.
+#[test]
+fn a_crowd_does_not_outbid_the_renewals_of_quorum() {
+    let scenario =
+        crate::support::parse_scenario("crowd", &drawn(7, 228).text().replace("250000us", "400ms"));
+    let losses = |format| {
+        let runs = (0..10).map(|seed| {
+            let plan = fencepost_model::Plan { format, faults: Vec::new(), ..scenario.plan("it", seed) };
+            crate::support::run_plan(&plan)
+        });
+        runs.filter(|run| run.judgement.seen.iter().any(|event| event == "loss-notice")).count()
+    };
+    assert!(losses(3) > 0);
+    assert_eq!(losses(4), 0);
+}
+
 /// A plain lock reuses the runs of its fenced twin.
 #[test]
 fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
