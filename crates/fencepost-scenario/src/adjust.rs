@@ -59,9 +59,13 @@ impl Variant {
 
     /// The time between two renewals in the background; `None` if the data sheet states none.
     pub fn renewal(&self) -> Option<Span> {
-        let level = self.features().service_level?;
-        let longest = level.configured_renewal.or(level.renewal)?;
+        let longest = self.features().service_level?.renewal?;
         Some(self.time("renew").map_or(longest, |renew| renew.min(longest)))
+    }
+
+    /// The interval to show beside [`lease`](Variant::lease). It is longer than `renewal` if the lock has a second timer.
+    pub fn configured_renewal(&self) -> Option<Span> {
+        self.features().service_level?.configured_renewal.or(self.renewal())
     }
 
     /// The number of servers that keep the lock's data.

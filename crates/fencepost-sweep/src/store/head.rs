@@ -110,7 +110,7 @@ fn job_of(scenario: &Scenario, variant: &Variant) -> StoredJob {
         });
     StoredJob {
         lease: variant.lease(),
-        renewal: variant.renewal().into_iter().chain(plan.workload.extend_every).min(),
+        renewal: variant.configured_renewal().into_iter().chain(plan.workload.extend_every).min(),
         may_renew: variant.kind.is_real()
             || variant.features().service_level.is_none() && variant.lease().is_some(),
         servers: variant.server_count(),
