@@ -67,6 +67,19 @@ fn longest_idle(descriptor: &Descriptor, plan: &Plan) -> Span {
     if plan.workload.skips_idle { Span(takeover.0 / 8) } else { Span::ZERO }
 }
 
+/// If the clocks of clients decide when a lease ends, they also decide how long others wait for that.
+fn assume_client_clocks_for_expiry(claims: &mut [Claim]) {
+    use property_name::{AVAILABLE, EXCLUSIVE_GRANT, KEEPS_SERVING, LEASE_EXPIRES};
+    let of_grants = claims.iter().filter(|it| it.property == EXCLUSIVE_GRANT).flat_map(|it| &it.alternatives);
+    let clocks = of_grants.flatten().find(|it| it.assumption == Assumption::ClientClocksAgree);
+    let Some(clocks) = clocks.copied() else { return };
+    for claim in
+        claims.iter_mut().filter(|it| [AVAILABLE, KEEPS_SERVING, LEASE_EXPIRES].contains(&it.property))
+    {
+        claim.alternatives.iter_mut().for_each(|alternative| alternative.push(clocks));
+    }
+}
+
 impl Rules {
     /// Creates the rules for a plan of this system.
     ///
@@ -118,6 +131,7 @@ impl Rules {
             });
         }
         needs.assume_timely_answers(&mut claims);
+        assume_client_clocks_for_expiry(&mut claims);
         let sites = [Site::Resource, Site::Provider].into_iter().filter(|_| plan.workload.provider.is_some());
         let of_site = |site| {
             let claims = descriptor.claims_at(site, &context).into_iter();

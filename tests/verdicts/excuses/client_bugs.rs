@@ -29,9 +29,12 @@ pub enum ClientBug {
     WearsOut,
     /// Counts a nested acquire twice.
     EntersTwice,
+    /// Extends the lease for ever, instead of releasing it.
+    KeepsExtending,
 }
 
-pub const CLIENT_BUGS: [(&str, ClientBug); 9] = [
+pub const CLIENT_BUGS: [(&str, ClientBug); 10] = [
+    ("client-keeps-extending", ClientBug::KeepsExtending),
     ("client-enters-twice", ClientBug::EntersTwice),
     ("client-drops-lease", ClientBug::DropsLease),
     ("client-wears-out", ClientBug::WearsOut),
@@ -133,6 +136,16 @@ impl Lock for BuggyClient {
     }
 
     async fn release(&self, proof: &AnyProof) -> Released {
+        if self.bug == ClientBug::KeepsExtending && self.acquires.get().is_multiple_of(3) {
+            let (env, lock, proof) = (self.env.clone(), self.lock.clone(), proof.clone());
+            self.env.spawn(async move {
+                loop {
+                    lock.extend(proof.clone()).await;
+                    env.sleep(Span::from_secs(1)).await;
+                }
+            });
+            return Released::Unknown;
+        }
         self.lock.release(proof.clone()).await
     }
 }

@@ -2,7 +2,8 @@
 
 use super::{ExcessCause, Scope};
 use crate::Tenure;
-use fencepost_model::{Instant, Span, TenureId};
+use fencepost_model::property_name::EXCLUSIVE_GRANT;
+use fencepost_model::{Assumption, Instant, Span, TenureId};
 
 pub(super) fn pause_past_deadline(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, ExcessCause)> {
     let owner = scope.state.tenure(tenure)?.owner();
@@ -45,10 +46,13 @@ fn ran_past_deadline(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
 }
 
 /// The earliest time from which the lease may have been running. A database computes the expiry when a
-/// statement arrives, but grants the lock only at the commit, which a slow disk can hold up.
+/// statement arrives, but grants the lock only at the commit, which a slow disk can hold up. A client that computes it
+/// does so before it sends the statement.
 pub(super) fn lease_start(scope: &Scope<'_>, tenure: &Tenure) -> Option<Instant> {
     let granted = tenure.promised.or(tenure.belief.since)?;
-    let asked = scope.state.attempt(tenure.attempt).and_then(|attempt| attempt.asked);
+    let is_timed_by_client = scope.claim_names(EXCLUSIVE_GRANT, Assumption::ClientClocksAgree);
+    let attempt = scope.state.attempt(tenure.attempt);
+    let asked = attempt.and_then(|it| if is_timed_by_client { Some(it.invoked) } else { it.asked });
     Some(asked.map_or(granted, |asked| asked.min(granted)))
 }
 

@@ -87,7 +87,7 @@ impl Scope<'_> {
             return match assumption {
                 _ if self.is_blocked_for_ever() => false,
                 NoWallStep => self.explains_overstay(self.largest_set_back()),
-                ClientClocksAgree => self.explains_overstay(self.wall_error(assumption)),
+                ClientClocksAgree => self.explains_late_takeover(self.wall_error(assumption)),
                 TimelyAnswers => match self.evidence {
                     Evidence::Misbehaviour { finding, .. } => matches!(finding, Finding::NeverReturned(_)),
                     Evidence::Lease { flaw: LeaseFlaw::Expired, .. } => !self.state.rules().features.deadline,
@@ -279,6 +279,29 @@ impl Scope<'_> {
         };
         let stayed = self.to.since(*since);
         error > Span::ZERO && stayed <= *bound + error + self.state.health().largest_drift_over(stayed)
+    }
+
+    /// The same for the clocks of clients. One of them has to notice the expiry, which takes longer than the bare lease.
+    fn explains_late_takeover(&self, error: Span) -> bool {
+        let rules = self.state.rules();
+        let (waited, allowed) = match *self.evidence {
+            Evidence::Blocked { lock, .. } => {
+                // This wait may not be over yet. So ask whether clients can have misjudged what is in their way.
+                let of_lock = self.state.tenures().map(|(_, it)| it).filter(|it| it.lock == lock);
+                let stored = of_lock.filter(|it| it.presence.is_there() || it.vanished == Some(self.to));
+                let mut ended =
+                    stored.filter(|it| it.promises.nodes_promising() == 0).filter_map(|it| it.lapsed);
+                return ended.any(|at| self.to.since(at) <= error + rules.bounds_in_force().hand_over);
+            }
+            Evidence::Outage { lasted, bound, .. } => (lasted, bound),
+            Evidence::DeadHolder { since, bound, .. } | Evidence::Orphan { since, bound, .. }
+                if bound == rules.needs.lease =>
+            {
+                (self.to.since(since), rules.bounds_in_force().dead_holder + rules.call_time)
+            }
+            _ => return self.explains_overstay(error),
+        };
+        waited <= allowed + error + self.state.health().largest_drift_over(waited)
     }
 
     /// The most by which a server's clock was set back.

@@ -106,6 +106,8 @@ impl LockState {
             }
             StoreEvent::Promoted { node } => {
                 self.roles.promote(*node);
+                // No client's operation causes the changes that a promotion brings.
+                self.with_process(*node, |it| it.last_row = None);
                 // Count the time after a failover as faulty, up to the lock's hand-over limit, because
                 // clients must find the new primary.
                 self.health.disturb(at, self.rules.bounds_in_force().hand_over);
