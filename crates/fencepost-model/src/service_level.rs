@@ -20,6 +20,8 @@ pub struct ServiceLevel {
     pub after_outage: AfterOutage,
     /// Whether the client removes a lock entry left in the store by an acquire that got no reply.
     pub cleans_up: bool,
+    /// Whether a release tells the servers. If not, the lease has to run out.
+    pub sends_release: bool,
     /// Time limits for granting and freeing the lock that are valid only until the first failover. Used if
     /// the lock states no limits that are always valid.
     pub bounds_before_failover: Option<Bounds>,
@@ -49,6 +51,7 @@ impl ServiceLevel {
             max_hold: None,
             after_outage: AfterOutage::Renews,
             cleans_up: true,
+            sends_release: true,
             bounds_before_failover: None,
             hand_over_during_faults: None,
         }

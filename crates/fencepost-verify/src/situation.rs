@@ -67,7 +67,8 @@ impl Situation {
             Situation::Sharing => features.shared || features.permits > Some(1),
             Situation::ServerCrash => has_servers,
             Situation::NewLeader => subject.has_leader(),
-            Situation::CrashBeforeAnswer | Situation::LostAcquire | Situation::LostRelease => is_observed,
+            Situation::CrashBeforeAnswer | Situation::LostAcquire => is_observed,
+            Situation::LostRelease => is_observed && features.service_level.is_none_or(|it| it.sends_release),
             Situation::LostExtend => is_observed && extends,
             Situation::LostStatus => is_observed && features.status,
         };

@@ -66,6 +66,7 @@ impl DynamoDbLock {
             version: Cell::new(version),
             is_in_doubt: Cell::new(false),
             is_busy: Cell::new(false),
+            has_waiter: Cell::new(false),
             idle: Notify::new(),
         });
         let mut grant = Grant::until(deadline, DynamoDbProof { item: item.clone(), tasks: Vec::new() });

@@ -18,6 +18,8 @@ pub(super) struct LockItem {
     /// Whether `version` may be out of date, because one of the holder's writes got no answer.
     pub is_in_doubt: Cell<bool>,
     pub is_busy: Cell<bool>,
+    /// Whether a call waits for its turn.
+    pub has_waiter: Cell<bool>,
     pub idle: Notify,
 }
 
@@ -39,8 +41,10 @@ pub(super) fn new_version(env: &SimEnv) -> u64 {
 impl LockItem {
     pub async fn turn(&self) -> Permit<'_> {
         while self.is_busy.replace(true) {
+            self.has_waiter.set(true);
             self.idle.notified().await;
         }
+        self.has_waiter.set(false);
         Permit(self)
     }
 
@@ -80,6 +84,10 @@ impl LockItem {
         let mut last = self.env.mono();
         loop {
             self.env.sleep_until(last + period).await;
+            // The library's thread yields between two heartbeats, even if the next one is overdue.
+            if self.has_waiter.get() {
+                self.env.sleep(Span::from_micros(1)).await;
+            }
             last = self.env.mono();
             if Some(last) >= lease.deadline() {
                 return;

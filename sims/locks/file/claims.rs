@@ -10,7 +10,7 @@ use fencepost_model::{Assumption, Claim, ClaimContext, Span};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = FileSettings::of(context.settings);
-    // A call whose answers are always late is sent again for ever, and an acquire takes two calls.
+    // The time limits allow `RESEND_AFTER` for the two calls of an acquire.
     let in_time =
         |property| claim(property, vec![at_most(Assumption::TimelyAnswers, Span(RESEND_AFTER.0 / 2))]);
     let mut claims = vec![in_time(WELL_BEHAVED)];

@@ -6,7 +6,7 @@ use crate::shared::polling::{UndoOnDrop, pause_before_retry};
 use crate::stores::Purpose::{Acquire, Release};
 use crate::stores::files::{CallResult, FileCall, FileHandle};
 use fencepost_lock::{AcquireRequest, Acquired, Extended, Grant, Lease, Lock, Released};
-use fencepost_model::{Mode, ProcessId, Refusal};
+use fencepost_model::{Mode, ProcessId, Refusal, Span};
 use fencepost_sim::SimEnv;
 use std::rc::Rc;
 
@@ -15,6 +15,7 @@ pub(super) struct FileLock {
     pub env: SimEnv,
     pub server: ProcessId,
     pub settings: FileSettings,
+    pub resend_after: Span,
 }
 
 async fn try_lock(file: &FileHandle, method: FileMethod, mode: Mode) -> bool {
@@ -58,7 +59,7 @@ impl Lock for FileLock {
     type Proof = Rc<FileHandle>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Rc<FileHandle>> {
-        let file = Rc::new(FileHandle::new(&self.env, self.server, ask.name));
+        let file = Rc::new(FileHandle::new(&self.env, self.server, ask.name, self.resend_after));
         let undo = self.undo(&file);
         let acquired = loop {
             if try_lock(&file, self.settings.method, ask.mode).await {

@@ -13,7 +13,7 @@ pub use settings::FileSettings;
 
 use crate::shared::holder_rows::HolderRows;
 use crate::shared::system_parts::{SystemParts, Systems};
-use crate::stores::files::FileServer;
+use crate::stores::files::{FileServer, resend_after};
 use fencepost_lock::ErasedLock;
 use lock::FileLock;
 
@@ -28,7 +28,8 @@ pub fn shipped() -> SystemParts {
         },
         lock: |client| {
             let settings = FileSettings::of_plan(&client.plan);
-            ErasedLock::boxed(FileLock { env: client.env, server: client.servers[0], settings })
+            let resend_after = resend_after(&client.plan);
+            ErasedLock::boxed(FileLock { env: client.env, server: client.servers[0], settings, resend_after })
         },
         projection: |_, roster| Box::new(HolderRows::on_one_server(roster, None)),
         properties: Vec::new,

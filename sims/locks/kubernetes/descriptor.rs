@@ -48,8 +48,6 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {
     let (recovery, settings) = (bounds(settings)?.hand_over, KubernetesSettings::of(settings));
-    Some(
-        ServiceLevel::of_lease(settings.renew_deadline.min(settings.ttl), recovery)
-            .renewed_every(settings.renew),
-    )
+    let level = ServiceLevel::of_lease(settings.renew_deadline.min(settings.ttl), recovery);
+    Some(ServiceLevel { sends_release: settings.release, ..level.renewed_every(settings.renew) })
 }

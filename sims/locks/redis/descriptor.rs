@@ -74,6 +74,7 @@ fn service_level(settings: &Settings) -> Option<ServiceLevel> {
     let (bounds, settings) = (bounds(settings)?, RedisSettings::of(settings));
     Some(ServiceLevel {
         configured_renewal: None,
+        sends_release: true,
         lease: settings.validity(),
         renewal: settings.renew,
         recovery: settings.longest_command(),

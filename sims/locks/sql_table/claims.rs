@@ -45,6 +45,9 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     if server.has_standby() {
         // Do not claim truthful replies, because a deposed primary may still answer from stale data.
         claims.retain(|claim| claim.property != TRUTHFUL);
+        // One healthy server is not enough. The standby takes over only if it misses the primary itself, and the primary
+        // waits for the standby after a restart, or for each synchronous commit.
+        claims.push(Claim { property: KEEPS_SERVING, alternatives: Vec::new() });
     }
     if client.clock == ExpiryClock::Client {
         for bounds in claims.iter_mut().flat_map(|claim| &mut claim.alternatives) {

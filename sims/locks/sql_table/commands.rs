@@ -88,7 +88,14 @@ impl LockRows {
     pub async fn extend(&self, name: &Arc<str>, owner: u64) -> Reply<SqlAnswer> {
         let is_blind = self.setup.client.has(SqlTableDefect::RenewAsUpsert);
         let condition = if is_blind { RowCondition::Always } else { RowCondition::Owner(owner) };
-        self.run(Purpose::Extend, name, RowStatement::Update(condition, self.lease(owner, 0).1)).await
+        let (_, mut values) = self.lease(owner, 0);
+        // An extension that arrives after a later one must not take back the time that the owner was promised.
+        if let SqlTime::At(until) = values.until
+            && (self.setup.client.deadline || self.setup.client.renew_after_error)
+        {
+            values.until = SqlTime::AtLeast(until);
+        }
+        self.run(Purpose::Extend, name, RowStatement::Update(condition, values)).await
     }
 
     pub async fn clear_row(&self, name: &Arc<str>, condition: RowCondition) -> Reply<SqlAnswer> {

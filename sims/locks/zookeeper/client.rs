@@ -70,6 +70,8 @@ impl<E: Env, P: Members<Tree>> Client<E, P> {
             let request = RequestId { session: session.id, xid: self.last.get() };
             match self.log.send(purpose, command(request), until).await {
                 Reply::Done(ZooKeeperAnswer::SessionMoved) if self.env.mono() < until => {}
+                // The rejection says nothing about the node, so the caller has to try again.
+                Reply::Done(ZooKeeperAnswer::SessionMoved) => return Reply::Unknown,
                 Reply::Done(ZooKeeperAnswer::SessionExpired) => {
                     session.mark_expired();
                     return Reply::Done(ZooKeeperAnswer::SessionExpired);

@@ -64,6 +64,7 @@ impl ConsulState {
     /// Ends a session, and releases or deletes its keys.
     fn end(&mut self, session: ConsulSessionId, reason: EndReason, entry: &mut AppliedEntry) -> ConsulAnswer {
         let Some(options) = self.sessions.remove(&session) else { return ConsulAnswer::NoSession };
+        let mut deleted = Vec::new();
         for (key, state) in self.keys.iter_mut().filter(|(_, state)| state.session == Some(session)) {
             let value = StoreValue::Integer(state.lock_index as i64);
             entry.ended_with_session(&row_of(key, session), value, reason);
@@ -71,9 +72,19 @@ impl ConsulState {
             *state = ConsulKey { session: None, lock_index, modified: entry.index };
             if options.lock_delay > Span::ZERO {
                 self.delays.insert((entry.index, key.clone()), options.lock_delay);
+            } else if options.deletes {
+                deleted.push(key.clone());
             }
         }
+        deleted.iter().for_each(|key| self.remove_from_folder(key, entry.index));
         ConsulAnswer::Ended
+    }
+
+    /// Drops a deleted key if it is in a folder. The folder keeps the index of that change.
+    fn remove_from_folder(&mut self, key: &str, index: u64) {
+        let Some(slash) = key.rfind('/') else { return };
+        self.keys.remove(key);
+        self.keys.entry(key[..=slash].into()).or_default().modified = index;
     }
 
     /// Ends the lock-delays of one session, and marks their keys as changed to wake blocking queries.
@@ -169,15 +180,20 @@ impl StateMachine for ConsulState {
             return (folder.modified > watch.after).then_some(ConsulView::Folder(folder));
         }
         let key = self.key(&watch.key);
-        (key.modified > watch.after).then_some(ConsulView::Key(key))
+        let is_removed = key.modified == 0 && watch.after > 0;
+        (key.modified > watch.after || is_removed).then_some(ConsulView::Key(key))
     }
 
     fn deadlines(&self) -> Vec<(ConsulDeadline, Span)> {
         // Consul guarantees only `ttl`, but expires the session after twice that.
         let ttls = self.sessions.iter().map(|(id, it)| (ConsulDeadline::Ttl(*id), it.ttl.saturating_mul(2)));
         let checks = self.sessions.iter().map(|(id, it)| (ConsulDeadline::Check(*id), it.check));
+        ttls.chain(checks).chain(self.deadlines_of_every_member()).collect()
+    }
+
+    fn deadlines_of_every_member(&self) -> Vec<(ConsulDeadline, Span)> {
         let delays = self.delays.iter().map(|((began, _), span)| (ConsulDeadline::Delay(*began), *span));
-        let mut deadlines: Vec<_> = ttls.chain(checks).chain(delays).collect();
+        let mut deadlines = Vec::from_iter(delays);
         // All keys of an ended session have the same lock-delay deadline, so keep only one copy of it.
         deadlines.dedup();
         deadlines

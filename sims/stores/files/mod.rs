@@ -4,6 +4,6 @@ mod flocks;
 mod port;
 mod server;
 
-pub(crate) use port::{CallResult, FileCall, FileHandle, RESEND_AFTER};
+pub(crate) use port::{CallResult, FileCall, FileHandle, RESEND_AFTER, resend_after};
 pub use server::Mount;
 pub(crate) use server::{FileServer, FileSystemRules};

@@ -2,13 +2,20 @@
 
 use crate::stores::Purpose;
 use fencepost_lock::{Env, Reply};
-use fencepost_model::{Mode, ProcessId, Span};
+use fencepost_model::{Mode, Plan, ProcessId, Span};
 use fencepost_sim::{Pid, SimEnv};
 use std::cell::Cell;
 use std::sync::Arc;
 
-/// The time after which a call without an answer is sent again.
+/// The time after which a call without an answer is sent again, on a fast network.
 pub(crate) const RESEND_AFTER: Span = Span::from_secs(1);
+
+/// The same for the network of a plan. A kernel does not give up on answers that take their usual time, which is two
+/// round trips on a new connection.
+pub(crate) fn resend_after(plan: &Plan) -> Span {
+    let slowest_answer = plan.network.latency.max().saturating_mul(4);
+    RESEND_AFTER.max(slowest_answer.saturating_mul(2))
+}
 
 #[derive(Clone, Copy)]
 pub(crate) enum FileCall {
@@ -52,13 +59,14 @@ pub(crate) struct FileHandle {
     env: SimEnv,
     server: ProcessId,
     path: Arc<str>,
+    resend_after: Span,
     number: u64,
     calls: Cell<u64>,
 }
 
 impl FileHandle {
-    pub fn new(env: &SimEnv, server: ProcessId, path: Arc<str>) -> FileHandle {
-        FileHandle { env: env.clone(), server, path, number: env.random(), calls: Cell::new(0) }
+    pub fn new(env: &SimEnv, server: ProcessId, path: Arc<str>, resend_after: Span) -> FileHandle {
+        FileHandle { env: env.clone(), server, path, resend_after, number: env.random(), calls: Cell::new(0) }
     }
 
     /// Makes a system call. It blocks until it has an answer, as on a hard mount.
@@ -68,7 +76,7 @@ impl FileHandle {
         loop {
             let request =
                 FileRequest { pid: env.pid(), path: self.path.clone(), handle: self.number, sequence, call };
-            match env.request(self.server, purpose.label(), request, env.mono() + RESEND_AFTER).await {
+            match env.request(self.server, purpose.label(), request, env.mono() + self.resend_after).await {
                 Reply::Done(result) => return result,
                 Reply::Refused | Reply::Unknown => env.sleep(Span::from_millis(100)).await,
             }

@@ -28,11 +28,20 @@ impl<M: StateMachine> LogServer<M> {
                 Ok(proposal) => self.apply_one(world, entry.index, proposal),
                 Err(_) => LogAnswer::Deposed,
             };
+            self.start_own_timers(world);
             if let Some(from) = self.leading.take_waiting_client(world, entry.index, entry.term) {
                 world.reply(&from, answer);
             }
         }
         world.by_itself();
+    }
+
+    fn start_own_timers(&mut self, world: &mut ServerContext<'_>) {
+        let Some(timers) = &mut self.own_timers else { return };
+        let wanted = self.machine.deadlines_of_every_member();
+        if !wanted.is_empty() {
+            timers.sync_with(wanted, world.mono());
+        }
     }
 
     fn apply_one(

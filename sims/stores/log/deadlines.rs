@@ -44,6 +44,11 @@ impl<D: Copy + Ord> Deadlines<D> {
         self.running.extend(new.into_iter().chain(wanted).map(fresh));
     }
 
+    /// Counts each deadline that `earlier` has timed from its start there.
+    pub fn continue_from(&mut self, earlier: &Deadlines<D>) {
+        earlier.running.iter().for_each(|(deadline, running)| self.restart(*deadline, running.since));
+    }
+
     /// Restarts a deadline's timer at `now`, because its client has shown that it is alive.
     pub fn restart(&mut self, deadline: D, now: Mono) {
         if let Some(running) = self.running.get_mut(&deadline) {

@@ -27,6 +27,9 @@ impl<D: Copy + Ord> HealthChecks<D> {
 
     /// Restarts the timers of paused clients, and forgets the checks that have ended. `timers` have to be up to date.
     pub fn answer_for_paused(&mut self, world: &ServerContext<'_>, timers: &mut Deadlines<D>, now: Mono) {
+        if self.all.is_empty() || !world.is_any_client_stopped() {
+            return;
+        }
         self.all.retain(|(check, command)| {
             let Some(length) = timers.length(*check) else { return false };
             let name = (command.session, command.sequence);

@@ -59,6 +59,12 @@ pub trait StateMachine: 'static {
     /// deadline. To restart the timer, return a different `Deadline` value.
     fn deadlines(&self) -> Vec<(Self::Deadline, Span)>;
 
+    /// Those of the deadlines that every member times from when it applies them, so that a new leader does not start
+    /// them again.
+    fn deadlines_of_every_member(&self) -> Vec<(Self::Deadline, Span)> {
+        Vec::new()
+    }
+
     /// The lease or session deadline that this query renews, if any. The leader restarts its timer when it
     /// answers the query.
     fn renewed_by(&self, _query: &Self::Query) -> Option<Self::Deadline> {

@@ -6,6 +6,7 @@
 //! section 10.2.1).
 
 use super::consensus::Consensus;
+use super::deadlines::Deadlines;
 use super::following::{FollowerState, Renewal};
 use super::health_checks::HealthChecks;
 use super::leading::{Clocks, LeaderState};
@@ -50,6 +51,8 @@ pub struct LogServer<M: StateMachine> {
     pub(super) leading: LeaderState<M>,
     pub(super) following: FollowerState<M>,
     pub(super) health_checks: HealthChecks<M::Deadline>,
+    /// The timers that run whether or not this member leads; `None` in plans that have none.
+    pub(super) own_timers: Option<Deadlines<M::Deadline>>,
     /// Index of the last entry that was applied.
     pub(super) applied: u64,
     /// The last term in which this member reported that it became leader. Prevents reporting one election
@@ -88,6 +91,7 @@ impl<M: StateMachine> LogServer<M> {
             leading: LeaderState::new(),
             following: FollowerState::new(plan),
             health_checks: HealthChecks::new(plan),
+            own_timers: plan.has_models_of_format_4().then(Deadlines::new),
             applied: 0,
             elected: 0,
             snapshots_sent: BTreeMap::new(),
@@ -301,7 +305,10 @@ impl<M: StateMachine> LogServer<M> {
         match deadlines.counted.replace(self.applied) {
             Some(counted) if counted == self.applied => {}
             Some(_) => deadlines.sync_with(self.machine.deadlines(), now),
-            None => deadlines.sync_with(self.machine.deadlines(), now + self.settings.takeover_grace),
+            None => {
+                deadlines.sync_with(self.machine.deadlines(), now + self.settings.takeover_grace);
+                self.own_timers.iter().for_each(|own| deadlines.continue_from(own));
+            }
         }
     }
 
@@ -497,6 +504,7 @@ impl<M: StateMachine> Server for LogServer<M> {
         self.inputs.clear();
         self.leading = LeaderState::new();
         self.following.clear();
+        self.own_timers.iter_mut().for_each(Deadlines::forget);
         self.snapshots_sent.clear();
         self.no_vote_until = None;
         self.elected = 0;

@@ -3,7 +3,7 @@
 use super::server::{Request, Response};
 use super::{SqlAnswer, SqlError, Statement};
 use crate::stores::Purpose;
-use fencepost_lock::{Notify, Reply, timeout};
+use fencepost_lock::{Env, Notify, Reply, timeout};
 use fencepost_model::{Mono, ProcessId, Span};
 use fencepost_sim::{ClientContext, DedicatedConnection, SimEnv};
 use std::cell::{Cell, RefCell};
@@ -125,6 +125,10 @@ impl SqlDriver {
             if reply != Reply::Refused {
                 self.put_back(connection);
                 return reply;
+            }
+            // An attempt without time would fail too, and turn the next call back to the silent server.
+            if self.hosts.len() > 1 && self.env.mono() >= until {
+                break;
             }
         }
         Reply::Refused

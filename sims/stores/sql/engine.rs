@@ -104,6 +104,10 @@ impl SqlEngine {
         (self.mono, self.wall) = (mono, wall);
     }
 
+    pub(super) fn now(&self) -> Mono {
+        self.mono
+    }
+
     /// Opens a session.
     pub fn connect(&mut self) -> SqlSessionId {
         let activity = Activity::IdleSince(self.mono);

@@ -78,6 +78,7 @@ impl Pooler {
     ) -> Option<Mono> {
         let (client, now) = (self.clients[number].as_mut()?, world.mono());
         if client.unanswered_keepalives == settings.keepalive_count {
+            world.time_out_connection(client.connection);
             return None;
         }
         if now >= client.heard + settings.keepalive_idle {

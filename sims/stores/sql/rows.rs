@@ -48,9 +48,10 @@ impl RowWrites {
 }
 
 impl SqlTime {
-    fn at(self, now: Wall) -> Wall {
+    fn at(self, now: Wall, expiry: Wall) -> Wall {
         match self {
             SqlTime::At(time) => time,
+            SqlTime::AtLeast(time) => time.max(expiry),
             SqlTime::FromNow(span) => Wall(now.0 + span.0 as i64),
         }
     }
@@ -64,7 +65,7 @@ impl RowStatement {
         match condition {
             RowCondition::Always => true,
             RowCondition::Owner(owner) => row.owner == owner,
-            RowCondition::Expired(time) => row.until <= time.at(now),
+            RowCondition::Expired(time) => row.until <= time.at(now, row.until),
         }
     }
 }
@@ -200,7 +201,9 @@ impl SqlEngine {
                 self.writes += 1;
                 let RowValues { owner, until, increment } = values;
                 let (version, inserted) = latest.map_or((0, self.writes), |it| (it.row.version, it.inserted));
-                let row = SqlRow { owner, until: until.at(running.now), version: version + increment };
+                let expiry = latest.map_or(Wall(0), |it| it.row.until);
+                let row =
+                    SqlRow { owner, until: until.at(running.now, expiry), version: version + increment };
                 writes.set(key, Some(RowVersion { row, inserted, written: self.writes }));
                 SqlAnswer::Row(row)
             }

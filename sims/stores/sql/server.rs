@@ -118,6 +118,8 @@ impl SqlServer {
     fn set_timer(&mut self, world: &mut ServerContext<'_>, session: SqlSessionId) {
         let timer = &mut self.requests[session].timer;
         if let Some(due) = self.engine.deadline(session).filter(|due| timer.is_none_or(|set| *due < set)) {
+            // A later timer is set in stages. Otherwise each new keepalive would be sorted in before all such timers.
+            let due = due.min(self.engine.now() + self.settings.keepalive_idle);
             *timer = Some(due);
             world.timer(due, session as u32);
         }

@@ -71,6 +71,8 @@ impl RowValues {
 pub enum SqlTime {
     /// A fixed timestamp, which the client computed from its own clock.
     At(Wall),
+    /// The later of such a timestamp and the row's expiry (`GREATEST`).
+    AtLeast(Wall),
     /// `now()` plus an interval.
     FromNow(Span),
 }

@@ -43,9 +43,7 @@ const KINDS_OF_RUNS: [(u64, &str, &str); 6] = [
 const RUNS: usize = 90;
 
 /// Settings without an effect that still change the bytes of a run.
-const ONLY_BYTES: [(&str, &str); 2] = [
-    // Consul logs the end of a lock-delay also for a key that nobody asks for again.
-    ("consul-semaphore", "lock-delay"),
+const ONLY_BYTES: [(&str, &str); 1] = [
     // An eviction that finds no key still draws a number, from the generator that the failover uses too.
     ("redis-failover", "eviction"),
 ];

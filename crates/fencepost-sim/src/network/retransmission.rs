@@ -225,8 +225,21 @@ impl Network {
             return self.give_up_link(index, machines).map(GivenUp::OnLink);
         }
         let to_server = self.held[index].to_server;
-        // Drop all held-back messages in this direction. The machine only sends resets on this connection
-        // from now on, and those do not wait for the dropped messages.
+        self.drop_held(id, to_server);
+        Some(if to_server { GivenUp::ByClient } else { GivenUp::ByServer })
+    }
+
+    /// Drops the answers that a partition holds back on this connection, because the server's socket has failed.
+    pub fn drop_held_answers(&mut self, id: usize) {
+        if self.held.iter().any(|message| message.connection == id && !message.to_server) {
+            self.drop_held(id, false);
+            self.forget_if_finished(id);
+        }
+    }
+
+    /// Drops all held-back messages in one direction. The machine only sends resets on this connection
+    /// from now on, and those do not wait for the dropped messages.
+    fn drop_held(&mut self, id: usize, to_server: bool) {
         let is_dropped = |message: &Message| (message.connection, message.to_server) == (id, to_server);
         let (dropped, held): (Vec<_>, _) = std::mem::take(&mut self.held).into_iter().partition(is_dropped);
         self.held = held;
@@ -235,7 +248,6 @@ impl Network {
         }
         let connection = &mut self.connections[id];
         connection.arrived[direction_index(to_server)] = connection.sent[direction_index(to_server)];
-        Some(if to_server { GivenUp::ByClient } else { GivenUp::ByServer })
     }
 }
 

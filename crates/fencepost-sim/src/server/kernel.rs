@@ -2,9 +2,9 @@
 //! servers must not use it.
 
 use super::ServerContext;
-use crate::SimEnv;
 use crate::exchange::ReplyTo;
 use crate::machine::machine_of;
+use crate::{ConnectionId, SimEnv};
 use fencepost_model::{ProcessId, Span};
 
 /// A process number. A restarted process has a new one, and none is used twice.
@@ -30,6 +30,11 @@ impl ServerContext<'_> {
         process.alive && process.incarnation == pid.incarnation
     }
 
+    #[doc(hidden)]
+    pub fn is_any_client_stopped(&self) -> bool {
+        self.state.clients.owners.iter().any(|owner| self.state.machines[owner.process].stopped > 0)
+    }
+
     /// Whether the process that sent the request `name` is paused, on a machine that answers this server `within` a time.
     #[doc(hidden)]
     pub fn is_sender_only_paused(&self, name: (u64, u64), within: Span) -> bool {
@@ -40,6 +45,14 @@ impl ServerContext<'_> {
         let process = &self.state.machines[host];
         let is_paused = process.alive && process.stopped > 0;
         is_paused && self.delay_from_kernel(host).is_some_and(|delay| delay < within)
+    }
+
+    /// Ends the retransmissions on a connection whose keepalives have had no answer.
+    #[doc(hidden)]
+    pub fn time_out_connection(&mut self, connection: ConnectionId) {
+        if self.state.plan.has_linux_tcp() && self.state.network.connection(connection).is_some() {
+            self.state.network.drop_held_answers(connection.slot());
+        }
     }
 
     /// The delay that faults add to a message from the kernel of a client's machine. `None` if that machine

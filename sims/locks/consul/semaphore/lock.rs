@@ -2,6 +2,7 @@
 //! the list of holders, and removes listed sessions that have no such key.
 
 use super::HOLDERS;
+use crate::consul::settings::EndOfSession;
 use crate::consul::{ConsulLock, ConsulProof, ConsulSettings};
 use crate::shared::contender_queue::prefix_of;
 use crate::shared::polling::repeat_attempts;
@@ -13,7 +14,7 @@ use crate::stores::log::SimMembers;
 use fencepost_lock::{
     AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released, TaskHandle,
 };
-use fencepost_model::{Mono, Refusal};
+use fencepost_model::{Mono, Refusal, Span};
 use fencepost_sim::{ClientContext, SimEnv};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -29,7 +30,13 @@ pub(super) struct Semaphore {
 impl Semaphore {
     pub fn boxed(client: ClientContext) -> Rc<dyn AnyLock> {
         let members = SimMembers::new(client.env.clone(), client.servers);
-        let mutex = ConsulLock::new(client.env, members, ConsulSettings::of_plan(&client.plan));
+        let mut settings = ConsulSettings::of_plan(&client.plan);
+        if client.plan.has_models_of_format_4() {
+            // A contender's key ends with its session. Nobody asks for it again, so it needs no lock-delay.
+            settings.behavior = EndOfSession::Delete;
+            settings.lock_delay = Span::ZERO;
+        }
+        let mutex = ConsulLock::new(client.env, members, settings);
         ErasedLock::boxed(Semaphore { mutex, permits: permits(&client.plan.variant.settings) })
     }
 

@@ -67,6 +67,7 @@ fn on_row(dialect: Dialect, key: &str, statement: RowStatement, wait: Span) -> S
     let now = now(dialect);
     let time = |time| match time {
         SqlTime::At(wall) => wall.as_millis().to_string(),
+        SqlTime::AtLeast(_) => unreachable!("no sequence has it"),
         SqlTime::FromNow(span) => format!("floor({now} * 1000) + {}", span.as_millis()),
     };
     let filter = |condition| match condition {
