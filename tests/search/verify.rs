@@ -1,10 +1,11 @@
 //! Tests `fencepost verify`.
 
-use crate::support::{CATALOGUE, CommandOutput, ROOT, TempProject};
+use crate::support::{CATALOGUE, CommandOutput, INDEX, ROOT, TempProject};
 use fencepost::Exit;
 use fencepost::model::FaultKind;
 use fencepost::redis::{self, RedisLock, RedisSettings};
 use fencepost_catalogue::EnabledDefects;
+use fencepost_verify::{Situation, Subject};
 use serde_json::Value;
 
 const LOCKS: &str = "title = 'Mine'\nlock = 'redis'\nsettings = { ttl = '1s' }\n\
@@ -175,6 +176,7 @@ fn assert_none_is_blamed(locks: &[&str], effort: f64) {
     assert_eq!(answers(&output).len(), locks.len(), "{}", output.stderr);
     for answer in answers(&output) {
         assert!(answer["broken"][0].is_null() && answer["repeats"] == true, "{answer}");
+        assert_ne!(answer["exit"], 1, "{answer}");
     }
 }
 
@@ -183,10 +185,7 @@ fn assert_none_is_blamed(locks: &[&str], effort: f64) {
 fn mended_findings_stay_mended() {
     let output =
         CommandOutput::of(TempProject::new().command("run").arg(format!("{ROOT}/tests/search/mended")));
-    let unexpected = Vec::from_iter(output.stdout.lines().filter(|line| line.starts_with("UNEXPECTED")));
-    // On a network that is slower than its time-out, this acquire never returns. No scenario can expect that.
-    assert_eq!(unexpected, ["UNEXPECTED file-progress/file@0: well-behaved (its code failed)"]);
-    output.expect(1, &["as expected, 1 UNEXPECTED", "does not protect against that"]);
+    output.expect(0, &[]);
 }
 
 /// Each bug needs another kind of world: two owners, readers, re-entry, two locks, a crowd, drift, a lost message or a power cut.
@@ -205,4 +204,32 @@ fn bugs_of_every_kind_are_found_without_their_scenarios() {
         let args = format!("detection --lock {lock} --defect {bug} --effort 0.2 --starts 0 --twin-runs 0");
         TempProject::new().run(&args).expect(0, &["1 of 1 defects found without a scenario"]);
     }
+}
+
+#[test]
+fn a_lock_that_sends_no_release_need_not_lose_its_answer() {
+    let is_required = |lock: &str| {
+        let subjects = Subject::resolve(&CATALOGUE, &INDEX, lock).unwrap();
+        Situation::required_of(&subjects[0]).contains(&Situation::LostRelease)
+    };
+    assert!(is_required("kubernetes"));
+    assert!(!is_required("client-go"));
+}
+
+#[test]
+fn a_shrunk_story_names_a_partition_of_all_machines_and_has_no_empty_fault() {
+    let project = TempProject::new();
+    project.write(
+        "all.toml",
+        "format = 5\ntitle = 'All'\nseeds = 1\nlength = '3s'\nlock = 'redis'\nclients.count = 2\n\
+         settings = { ttl = '220ms', command-timeout = '1s', deadline = false }\n\
+         workload = { hold = '100ms', think = '0s', per-owner = 1 }\n\
+         [[fault]]\nat-point = { kind = 'deliver', message = 'acquire-reply', who = 'c1', nth = 1 }\n\
+         partition = { who = ['clients', 'store'], from = ['clients', 'store'], hold = '1ms' }\n",
+    );
+    let story = project.run("replay all.toml@0").stdout;
+    assert!(story.contains("cut off redis, c1 and c2 from each other"), "{story}");
+    project.run("shrink all.toml@0").expect(0, &[]);
+    let shrunk = project.read("scenarios/regressions/all-redis-0.toml");
+    assert!(shrunk.contains("partition") && !shrunk.contains("hold = \"0s\""), "{shrunk}");
 }

@@ -25,6 +25,14 @@ pub(super) fn step_of(fault: &mut PlannedFault) -> Option<&mut i64> {
     }
 }
 
+/// Whether a fault lasts no time, or delays or moves by nothing.
+pub(super) fn is_empty(fault: &PlannedFault) -> bool {
+    let mut fault = fault.what.clone();
+    let hold = fault.parameter_mut("hold").and_then(FaultParameter::amount);
+    let size = fault.size_mut().and_then(FaultParameter::amount);
+    hold == Some(0) || size == Some(0)
+}
+
 /// Simpler values to try in place of `time` while shrinking. First come zero and the smaller values in the
 /// series 1 ms, 2 ms, 5 ms, 10 ms and so on. Then comes `time` rounded down and up to 1 s, 100 ms, 10 ms and
 /// 1 ms. No value leads back to the original, so shrinking terminates.

@@ -1,7 +1,7 @@
 //! The passes of shrinking: each one proposes smaller scenarios to try.
 
 use super::attempts::Attempts;
-use super::numbers::{simpler_times, step_of, times_of};
+use super::numbers::{is_empty, simpler_times, step_of, times_of};
 use super::scenario_draft::ScenarioDraft;
 use crate::search::names_any_client;
 use fencepost_model::{FaultParameter, Instant, Placement, Plan, PlannedFault, Span, Target};
@@ -10,6 +10,8 @@ use toml::Value;
 
 /// The maximum number of rounds through all passes. One pass may enable further steps in the others.
 const MAX_ROUNDS: usize = 8;
+/// The steps for removing faults once all others are used up.
+const STEPS_FOR_FAULTS: u64 = 1_000_000;
 
 /// Derives smaller scenarios from a draft, smallest first.
 type Pass = fn(&ScenarioDraft, &LastRun<'_>) -> Vec<ScenarioDraft>;
@@ -54,6 +56,13 @@ pub(super) fn smallest(
         if attempts.succeeded == before || attempts.must_stop() {
             break;
         }
+    }
+    // The last steps may have made a fault needless.
+    if attempts.steps_left == Some(0) {
+        attempts.steps_left = Some(STEPS_FOR_FAULTS);
+        exhaust(without_idle_faults, &mut draft, &mut run, attempts);
+        exhaust(fewer_faults, &mut draft, &mut run, attempts);
+        attempts.steps_left = Some(0);
     }
     (draft, run)
 }
@@ -201,7 +210,7 @@ fn shorter_times(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraf
             for tried in simpler_times(time) {
                 let mut smaller = draft.clone();
                 *times_of(&mut smaller.faults[index])[which] = tried;
-                shorter.push(smaller);
+                shorter.push(without_empty_faults(smaller));
             }
         }
         if let Placement::On(trigger) = &draft.faults[index].place {
@@ -217,6 +226,12 @@ fn shorter_times(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraf
     shorter
 }
 
+/// A fault that has shrunk to nothing has to go, because a story would name it as a cause.
+fn without_empty_faults(mut draft: ScenarioDraft) -> ScenarioDraft {
+    draft.faults.retain(|fault| !is_empty(fault));
+    draft
+}
+
 fn smaller_steps(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
     let mut smaller = Vec::new();
     for index in 0..draft.faults.len() {
@@ -226,7 +241,7 @@ fn smaller_steps(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraf
             if let Some(step) = step_of(&mut draft.faults[index]) {
                 *step = tried.0 as i64 * by.signum();
             }
-            smaller.push(draft);
+            smaller.push(without_empty_faults(draft));
         }
     }
     smaller

@@ -95,6 +95,7 @@ pub(crate) fn what(fault: &Fault) -> String {
             P::Rate(rate) => format!(" of {} %", decimal(u64::from(*rate), 4)),
             P::Direction(direction) => format!(", {}", direction.meaning()),
             P::Split(Split::Isolate) => " from everybody".to_owned(),
+            P::Split(Split::Between(peer)) if fault.target() == Some(peer) => " from each other".to_owned(),
             P::Split(Split::Between(peer)) => format!(" from {peer}"),
             P::Split(Split::Shaped(shape)) => format!(" in the shape {}", shape.word()),
             P::MessageKind(_) | P::Nth(_) | P::ClientName(_) | P::PacketFault(_) => continue,
@@ -121,6 +122,9 @@ pub(super) fn sentence(fault: &Fault, struck: &Struck, roster: &Roster) -> Strin
         Direction::From => "from",
     };
     let cut = |split: Split, direction| {
+        if separates_all(struck) {
+            return format!("cut off {who} from each other");
+        }
         let others =
             if let Split::Between(others) = split { others.to_string() } else { "everybody".to_owned() };
         match direction {
@@ -177,6 +181,11 @@ pub(crate) fn size(fault: &Fault) -> Option<Span> {
     Some(Span(size.unsigned_abs()))
 }
 
+/// Whether both sides of a partition are the same machines, which leaves each of them alone.
+fn separates_all(struck: &Struck) -> bool {
+    struck.others.as_ref() == Some(&struck.processes)
+}
+
 fn resolved(fault: &Fault, struck: &Struck, roster: &Roster) -> Fault {
     let named =
         |all: &[ProcessId]| Target::Named(some_of(all.iter().map(|process| roster.process(*process))));
@@ -184,7 +193,14 @@ fn resolved(fault: &Fault, struck: &Struck, roster: &Roster) -> Fault {
     for (_, parameter) in fault.parameters_mut() {
         match (parameter, &struck.others) {
             (FaultParameter::Who(who), _) if struck.processes.len() > 1 => *who = named(&struck.processes),
-            (FaultParameter::Split(split), Some(others)) => *split = Split::Between(named(others)),
+            (FaultParameter::Split(split), _) if separates_all(struck) => {
+                *split = Split::Between(Target::Named("each other".to_owned()));
+            }
+            (FaultParameter::Split(split), Some(others)) => {
+                // No machine is cut off from itself.
+                let others = Vec::from_iter(others.iter().copied().filter(|it| struck.processes != [*it]));
+                *split = Split::Between(named(&others));
+            }
             _ => {}
         }
     }
