@@ -54,6 +54,12 @@ impl PlanSeries<'_> {
 }
 
 impl Scenario {
+    /// Lowers the budget of each run to at most this many steps.
+    #[doc(hidden)]
+    pub fn limit_steps(&mut self, most: u64) {
+        self.draft.budget.steps = self.draft.budget.steps.min(most);
+    }
+
     /// Returns the plan of one run. Panics if the scenario has no such variant.
     ///
     /// With the same seed, all variants see the same client behaviour and the same faults at the

@@ -4,11 +4,12 @@
 //! file can accept it.
 
 use crate::cause::FaultFamily;
+use crate::lapse::Holding;
 use crate::subject::Subject;
 use fencepost_model::property_name::{FENCING, KEEPS_SERVING, PROGRESS};
 use fencepost_model::{
-    ClientEvent, EventKind, Evidence, Fault, Finding, Instant, Offer, Outcome, OwnerId, Plan, ProcessId,
-    ProcessRole, ProgramFlaw, Span, TenureId, TraceEvent, Violation, WorldEvent,
+    Call, ClientEvent, EventKind, Evidence, Fault, Finding, Instant, Offer, Outcome, OwnerId, Plan,
+    ProcessId, ProcessRole, ProgramFlaw, Span, TenureId, TraceEvent, Violation, WorldEvent,
 };
 use fencepost_sim::RunResult;
 
@@ -113,9 +114,16 @@ struct Strike<'a> {
     silence: Span,
     processes: &'a [ProcessId],
     hits_server: bool,
+    /// The client whose message it hits; `None` for other faults, or if it may be any client.
+    client: Option<&'a str>,
 }
 
-fn faults_before<'a>(end: Instant, plan: &Plan, run: &'a RunResult) -> Vec<Strike<'a>> {
+/// The time for which these faults have kept messages back since `start`.
+fn silence_since<'a>(start: Instant, faults: impl Iterator<Item = &'a Strike<'a>>) -> Span {
+    faults.fold(Span::ZERO, |sum, it| sum + it.until.since(it.from.max(start)).min(it.silence))
+}
+
+fn faults_before<'a>(end: Instant, plan: &'a Plan, run: &'a RunResult) -> Vec<Strike<'a>> {
     let earlier = run.history.iter().take_while(|event| event.at <= end);
     Vec::from_iter(earlier.filter_map(|event| {
         let EventKind::World(WorldEvent::Fired { fault, lasts, struck, .. }) = &event.kind else {
@@ -139,6 +147,7 @@ fn faults_before<'a>(end: Instant, plan: &Plan, run: &'a RunResult) -> Vec<Strik
             silence,
             processes: &struck.processes,
             hits_server,
+            client: if let Fault::Message { client, .. } = what { client.as_deref() } else { None },
         })
     }))
 }
@@ -163,6 +172,11 @@ fn cause_of_overlap(
     let until = run.history.iter().find(
         |it| matches!(it.kind, EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) if tenure == first),
     );
+    let asked = run.history.iter().rfind(|it| {
+        it.at <= got
+            && matches!(it.kind, EventKind::Client(ClientEvent::Invoked { tag, call: Call::Acquire, .. }) if tag.owner == first_owner)
+    });
+    let asked = asked.map_or(got, |it| it.at);
     let recent = got.min(from - lease) - lease;
     let concerns = |it: &&Strike<'_>| {
         it.hits_server
@@ -176,13 +190,16 @@ fn cause_of_overlap(
             it.family == family && (it.hits_server && it.until >= recent || family == FaultFamily::Clock)
         })
     };
+    let own_faults = || faults().filter(|it| it.client.is_none_or(|it| it == run.roster.process(holder)));
     // TCP's back-off can double an outage, and the last renewal was a while before it.
-    let silence = faults()
-        .map(|it| it.until.since(it.from.max(recent)).min(it.silence))
-        .fold(Span::ZERO, |sum, it| sum + it);
-    let has_lost_time = !has_deadline && silence >= lease.millionths(300_000);
-    let is_cut_off = has_lost_time && faults().any(|it| it.until > got);
-    let is_old = from.since(got) >= lease.millionths(WHOLE_LEASE);
+    let was_silent_since =
+        |start| !has_deadline && silence_since(start, own_faults()) >= lease.millionths(300_000);
+    let granted = last_reply_sent(first_owner, got, run).unwrap_or(got);
+    let lapse = Holding { holder, granted, until: from }.lapse(lease.millionths(WHOLE_LEASE), run);
+    let has_lost_time =
+        was_silent_since(recent) && own_faults().any(|it| it.from <= got && it.until >= asked);
+    let is_cut_off = lapse.is_some_and(was_silent_since) && own_faults().any(|it| it.until > got);
+    let has_run_out = lapse.is_some() && from.since(got) >= lease.millionths(WHOLE_LEASE);
     let is_second_stale = last_reply_sent(second_owner, from, run)
         .is_some_and(|sent| from.since(sent) >= lease.millionths(WHOLE_LEASE));
     match faults().next() {
@@ -193,10 +210,10 @@ fn cause_of_overlap(
         _ if is_cut_off => "told-late",
         _ if has(FaultFamily::Crash) || has(FaultFamily::Storage) => "server-crash",
         _ if has(FaultFamily::Clock) => "clock",
-        Some(_) if is_old && !has_deadline => "renewal-stopped",
+        Some(_) if has_run_out && !has_deadline => "renewal-stopped",
         Some(_) if has_lost_time => "stale-grant",
         Some(_) => "late-message",
-        None if is_old => "lease-ran-out",
+        None if has_run_out => "lease-ran-out",
         None if holder == run.roster.process_of(second_owner) => "one-process",
         None => "no-fault",
     }

@@ -1,4 +1,4 @@
-"""A lock library on Redis with its adapter. Arguments: the server's host and a bug."""
+"""A lock library on Redis with its adapter. Arguments: the server's host, a bug, and perhaps `deletes-any-key`."""
 
 import _thread
 import json
@@ -8,12 +8,14 @@ import socket
 import sys
 import time
 
-host, bug = sys.argv[1:]
+host, bug, *second_bug = sys.argv[1:]
 PASSWORD = "open-sesame"
 MARKUP = "<b>\x1b[31m"
 TIME_OUT = None if bug == "renews-patiently" else 1
 IF_OWN = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call(%s) or 0"
 RELEASE, EXTEND = IF_OWN % "'DEL', KEYS[1]", IF_OWN % "'PEXPIRE', KEYS[1], ARGV[2]"
+if second_bug == ["deletes-any-key"]:
+    RELEASE = "return redis.call('DEL', KEYS[1])"
 if bug == "extends-any":
     EXTEND = "return redis.call('PEXPIRE', KEYS[1], ARGV[2])"
 if bug == "adds-lease":
@@ -69,8 +71,9 @@ def try_once(key, value, ttl):
 
 def acquire(id, owner, key, ttl, wait):
     value = socket.gethostname() if bug == "shares-value" else os.urandom(6).hex()
-    until = time.monotonic() + wait / 1000 * {"gives-up": 0.3, "overstays": 2}.get(bug, 1)
-    if wait == 0 and bug == "blocks-at-zero":
+    asked = time.monotonic()
+    until = asked + wait / 1000 * {"gives-up": 0.3, "overstays": 2}.get(bug, 1)
+    if wait == 0 and bug == "blocks-at-zero" or bug == "always-blocks":
         until = math.inf
     if wait == math.inf and bug == "blocks-briefly":
         until = time.monotonic() + 3
@@ -88,6 +91,8 @@ def acquire(id, owner, key, ttl, wait):
     if bug.startswith("renews"):
         _thread.start_new_thread(renew, (owner, key, value, ttl))
     released.discard((owner, key))
+    if bug == "always-blocks":
+        return {"ok": True, "valid_ms": int(ttl * 0.99 - (time.monotonic() - asked) * 1000)}
     return {"ok": True, "leased": not bug.startswith(("undoes-slow-grant", "no-deadline", "renews"))}
 
 
@@ -97,7 +102,7 @@ def renew(owner, key, value, ttl):
 
     while time.sleep(ttl / 3000) or is_wanted():
         try:
-            if redis("EVAL", EXTEND, 1, key, value, ttl) != ":1" and is_wanted():
+            if redis("EVAL", EXTEND, 1, key, value, ttl) != ":1" and is_wanted() and bug != "renews-silently":
                 say(lost=key.removeprefix(MARKUP), owner=owner)
                 return
         except OSError:

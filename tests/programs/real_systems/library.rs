@@ -1,6 +1,6 @@
 //! Tests `fencepost verify` on a library with planted bugs, which talks to a real Redis.
 
-use super::unwrapped;
+use super::{TOO_FEW_RUNS, unwrapped};
 use crate::support::{TempProject, succeed};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
@@ -144,10 +144,11 @@ fn passwords_are_hidden_and_keys_stay_text() {
 #[ignore = "needs tracing, python3, redis-server"]
 fn a_file_can_state_a_design_or_accept_a_finding() {
     let verify = |bug, keys| library(bug, keys).run(&format!("{VERIFY} --effort 0.4 --first"));
-    verify("sleeps", "poll = '5s'").expect(0, &["HELD"]);
-    verify("doubles-lease", "lock-delay = 'lease'").expect(0, &["HELD"]);
-    verify("gives-up", "format = 2").expect(0, &["Left out", "format = 3", "single commands"]);
-    verify("gives-up", "format = 3\naccept.short-wait = 'we retry'")
+    verify("sleeps", "poll = '5s'").expect(2, &[TOO_FEW_RUNS]);
+    verify("doubles-lease", "lock-delay = 'lease'").expect(2, &[TOO_FEW_RUNS]);
+    verify("gives-up", "format = 2").expect(2, &["Left out", "format = 3", TOO_FEW_RUNS]);
+    library("gives-up", "format = 3\naccept.short-wait = 'we retry'")
+        .run(VERIFY)
         .expect(0, &["we retry", "1 accepted finding"]);
     verify("gives-up", "format = 3\naccept.long-wait = 'wrong'").expect(1, &["long-wait did not occur"]);
 }
@@ -184,6 +185,31 @@ fn a_holder_that_is_cut_off_has_a_name_that_covers_no_other_cause() {
     let text = verify("no-deadline").expect(1, &["two-holders/lease-ran-out", "two-holders/never-told, in"]);
     assert!(!text.contains("false-refusal"), "{text}");
     verify("undoes-slow-grant").expect(1, &["two-holders/no-fault"]);
+}
+
+/// Sound designs, each with the keys that its file needs. They cover each name that a shipped file accepts.
+const DESIGNS: [(&str, &str); 4] = [
+    ("renews-silently", "accept.'two-holders/never-told' = 'known'"),
+    ("renews", "accept.'two-holders/told-late' = 'known'"),
+    ("no-deadline", "offers = ['extend']\naccept.'two-holders/lease-ran-out' = 'known'"),
+    ("always-blocks", "accept.long-wait = 'known'"),
+];
+
+#[test]
+#[ignore = "needs tracing, python3, redis-server"]
+fn no_design_and_no_accepted_name_hides_a_release_that_deletes_any_key() {
+    for (design, keys) in DESIGNS {
+        let project = library(&format!("{design} deletes-any-key"), &format!("format = 3\n{keys}"));
+        project.run(&format!("{VERIFY} --first")).expect(1, &["two-holders/"]);
+    }
+}
+
+#[test]
+#[ignore = "needs --long, tracing, python3, redis-server"]
+fn each_design_passes_if_its_release_checks_the_owner() {
+    for (design, keys) in DESIGNS {
+        library(design, &format!("format = 3\n{keys}")).run(VERIFY).expect(0, &["HELD"]);
+    }
 }
 
 #[test]

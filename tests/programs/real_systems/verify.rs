@@ -88,7 +88,8 @@ fn a_client_that_goes_back_to_a_replaced_leader_is_a_finding() {
         project.run(&format!("verify systems/failover.toml --first --effort {}", effort(0.2, 1.0)))
     };
     verify("keeps-address").expect(1, &["exclusive-belief", "node-1"]);
-    verify("none").expect(0, &["HELD"]);
+    let (code, words) = if crate::support::is_long() { (0, "HELD") } else { (2, super::TOO_FEW_RUNS) };
+    verify("none").expect(code, &[words]);
 }
 
 #[test]
@@ -101,7 +102,7 @@ fn a_system_is_blamed_only_for_the_faults_that_its_file_tolerates() {
         project.run(&format!("verify case --first --effort {}", effort(in_gate, 0.5)))
     };
     verify("no-sync", "'power-cut'", 0.2).expect(1, &["power"]);
-    verify("no-sync", "'kill', 'partition'", 0.2).expect(0, &["HELD", "promises of its file"]);
-    verify("none", "'power-cut', 'jump'", 0.5).expect(0, &["HELD"]);
+    verify("no-sync", "'kill', 'partition'", 0.2).expect(2, &[super::TOO_FEW_RUNS, "promises of its file"]);
+    verify("none", "'power-cut', 'jump'", 0.5).expect(2, &[super::TOO_FEW_RUNS]);
     verify("wall-clock", "'jump'", 0.5).expect(1, &["exclusive-belief"]);
 }

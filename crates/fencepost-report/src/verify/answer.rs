@@ -10,7 +10,7 @@ use fencepost_model::property_name::{EXCLUSIVE_BELIEF, PROGRESS, SEEN_BY_CALLERS
 use fencepost_model::{Assumption, FaultKind, Gate, Offer, ServerReport, Span};
 use fencepost_scenario::{FENCED, Variant};
 use fencepost_sweep::{Exit, Harm, Partition};
-use fencepost_verify::{BrokenPromise, Coverage, Limit, Situation, Subject, Tally};
+use fencepost_verify::{BrokenPromise, Coverage, Limit, Routines, Situation, Subject, Tally};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -100,7 +100,7 @@ fn settings_of(Subject { variant, job, .. }: &Subject) -> String {
     let time = |words: &str, time: Option<Span>| time.map(|time| format!("{words} {}", as_set(time)));
     let all = [
         time("lease", variant.lease()).or(Some("no lease".to_owned())),
-        time("renewed every", variant.renewal()),
+        time("renewed every", variant.configured_renewal()),
         time("work up to", job.work),
         time("latency up to", job.latency),
         Some(counted(variant.server_count(), "server")),
@@ -203,6 +203,8 @@ impl LockAnswer {
         let missing = Vec::from_iter(missing.chain(untried.map(|fault| format!("a tolerated `{fault}`"))));
         // A longer search does not help if no run could start.
         let is_blocked = self.coverage.simulated_millis == 0 && !self.doubts.is_empty();
+        let Routines { planned, runs, .. } = self.coverage.routines;
+        let needs_all = !is_blocked && self.partition.is_none() && self.broken.is_empty();
         let own = [
             (!self.repeats)
                 .then(|| "a run did not repeat: the lock depends on something outside its plan".to_owned()),
@@ -218,9 +220,14 @@ impl LockAnswer {
                 },
             ),
             self.stopped.then(|| "the search was stopped before its end".to_owned()),
-            (!missing.is_empty() && !is_blocked && self.partition.is_none() && self.broken.is_empty()).then(
-                || format!("no run reached {}; search longer with `--effort` or `--for`", list(missing)),
-            ),
+            (runs < planned && needs_all).then(|| {
+                format!(
+                    "only {runs} of {planned} fixed worlds were run; search longer with `--effort` or `--for`"
+                )
+            }),
+            (!missing.is_empty() && needs_all).then(|| {
+                format!("no run reached {}; search longer with `--effort` or `--for`", list(missing))
+            }),
         ];
         let unchecked = self
             .invariants

@@ -76,14 +76,11 @@ impl LockAnswer {
 
     fn untried(&self) -> Vec<String> {
         let Routines { planned, runs, .. } = self.coverage.routines;
-        let rest = (runs < planned && self.partition.is_none()).then(|| {
-            format!("{} of {planned} fixed uses and faults at single commands: search longer", planned - runs)
-        });
         let lacks_commands =
             planned > 0 && runs >= planned && !self.coverage.faults.contains_key(FaultKind::Message.word());
         let commands =
             lacks_commands.then(|| "faults at single commands: no run showed a whole turn".to_owned());
-        self.not_tried.iter().cloned().chain(rest).chain(commands).collect()
+        self.not_tried.iter().cloned().chain(commands).collect()
     }
 
     /// The lists that are not empty.

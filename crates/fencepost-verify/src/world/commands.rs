@@ -15,21 +15,21 @@ use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 
 /// The most different messages of one kind that get a fault.
-const MAX_PER_KIND: usize = 4;
+pub(super) const MAX_PER_KIND: usize = 4;
 /// The same for a wait that fails.
 const LAST_OF_A_WAIT: usize = 2;
 
 /// One message of a client.
-struct Place {
-    client: String,
-    kind: &'static str,
-    nth: u32,
+pub(super) struct Place {
+    pub client: String,
+    pub kind: &'static str,
+    pub nth: u32,
 }
 
 impl Place {
-    fn struck(&self, mut routine: Routine, effect: PacketFault<Distribution>) -> Routine {
+    pub fn struck(&self, mut routine: Routine, effect: PacketFault<Distribution>) -> Routine {
         let (kind, client) = (self.kind.to_owned(), Some(self.client.clone()));
-        routine.fault = Some((Timing::Implied, Fault::Message { kind, nth: self.nth, client, effect }));
+        routine.faults.push((Timing::Implied, Fault::Message { kind, nth: self.nth, client, effect }));
         routine
     }
 }

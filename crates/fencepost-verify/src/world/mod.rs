@@ -7,6 +7,7 @@ mod commands;
 mod dice;
 mod faults;
 mod frame;
+mod late_release;
 mod protocol;
 mod rehearsal;
 mod routine;
@@ -77,7 +78,10 @@ impl World {
             }
         };
         let needs_order = kind == WorldKind::Comeback && subject.tolerates.is_none();
-        World { number, kind, is_meant_tame, needs_order, scenario: conditions.around(alone) }
+        let mut scenario = conditions.around(alone);
+        // The systematic search makes its plans from the scenario.
+        scenario.limit_steps(steps_of_a_run(subject));
+        World { number, kind, is_meant_tame, needs_order, scenario }
     }
 
     pub fn of_routine(subject: &Subject, alone: Scenario, routine: &Routine, number: u64) -> World {
@@ -109,9 +113,7 @@ impl World {
     /// `claims` are those of the lock for the workload of this world.
     pub fn plan(&self, subject: &Subject, claims: &[Claim], seed: u64) -> Plan {
         let mut plan = self.scenario.plan(&subject.variant.name, seed);
-        let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
-        let least = if subject.is_real() { LEAST_REAL_BUDGET } else { LEAST_BUDGET };
-        plan.budget.steps = by_lease.clamp(least, plan.budget.steps);
+        plan.budget.steps = plan.budget.steps.min(steps_of_a_run(subject));
         if self.is_meant_tame && !matches!(self.kind, WorldKind::Comeback | WorldKind::Routine) {
             let usual = subject
                 .has_usual_promises
@@ -134,6 +136,12 @@ impl World {
     }
 }
 
+fn steps_of_a_run(subject: &Subject) -> u64 {
+    let by_lease = subject.lease().unwrap_or_default().as_millis().saturating_mul(STEPS_PER_MILLISECOND);
+    let least = if subject.is_real() { LEAST_REAL_BUDGET } else { LEAST_BUDGET };
+    by_lease.max(least)
+}
+
 /// All routines of a real system. `record` runs those that show its commands.
 pub(crate) fn routines(
     subject: &Subject,
@@ -144,6 +152,7 @@ pub(crate) fn routines(
     let failed = record(&commands::failed_wait(lease))?;
     Ok([
         routine::all(subject, lease),
+        late_release::routines(subject, lease, &record)?,
         commands::routines(subject, lease, &run),
         commands::in_failed_wait(lease, &failed),
     ]

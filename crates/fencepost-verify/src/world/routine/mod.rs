@@ -22,12 +22,12 @@ const MANY: u32 = 110;
 pub(crate) struct Routine {
     pub name: &'static str,
     lease: Span,
-    clients: u64,
+    pub(super) clients: u64,
     owners: u64,
-    length: Span,
+    pub(super) length: Span,
     latency: Span,
     work: WorkloadPlan,
-    pub(super) fault: Option<TimedFault>,
+    pub(super) faults: Vec<TimedFault>,
 }
 
 impl Routine {
@@ -48,7 +48,7 @@ impl Routine {
             length: percent(lease, length),
             latency: MILLISECOND,
             work,
-            fault: None,
+            faults: Vec::new(),
         }
     }
 
@@ -76,7 +76,7 @@ impl Routine {
     }
 
     fn cancelled(self, every: Distribution) -> Routine {
-        Routine { fault: Some((Timing::Every(every), Fault::Cancel { who: TargetSpec::AnyClient })), ..self }
+        Routine { faults: vec![(Timing::Every(every), Fault::Cancel { who: TargetSpec::AnyClient })], ..self }
     }
 
     /// Makes one client so much slower that a whole release of the other fits between two of its commands.
@@ -84,7 +84,7 @@ impl Routine {
         let [by, hold] = [Span::from_millis(3), self.length].map(Distribution::constant);
         let delay =
             Fault::Delay { who: TargetSpec::Machine("c2".to_owned()), by, direction: Direction::Both, hold };
-        Routine { latency: FAST, fault: Some((Timing::At(Distribution::default()), delay)), ..self }
+        Routine { latency: FAST, faults: vec![(Timing::At(Distribution::default()), delay)], ..self }
     }
 
     pub(super) fn thinking(mut self, share: u64) -> Routine {
@@ -101,30 +101,22 @@ impl Routine {
     fn struck(self, after: u64, fault: FaultAction, longer: Span) -> Routine {
         let after = Distribution::constant(percent(self.lease, after));
         let moment = Timing::On { event: TriggerEvent::Acquired, owner: None, nth: 1, after };
-        Routine { fault: Some((moment, fault)), length: self.length + longer, ..self }
+        Routine { faults: vec![(moment, fault)], length: self.length + longer, ..self }
     }
 
     pub(super) fn conditions(&self, Subject { job, .. }: &Subject) -> Conditions {
-        let Routine { clients, owners, length, latency, mut work, fault, .. } = self.clone();
+        let Routine { clients, owners, length, latency, mut work, faults, .. } = self.clone();
         if let Some(most) = job.work.filter(|most| *most < work.hold.max()) {
             work.hold = range(percent(most, 95).min(most), most);
         }
         let latency = job.latency.map_or(latency, |most| if latency == FAST { most.min(FAST) } else { most });
         let latency = range(percent(latency, 30).min(latency), latency);
-        Conditions {
-            length,
-            clients,
-            owners,
-            latency,
-            sync: None,
-            workload: work,
-            faults: Vec::from_iter(fault),
-        }
+        Conditions { length, clients, owners, latency, sync: None, workload: work, faults }
     }
 
     /// Whether its fault keeps what the system assumes.
     pub(super) fn is_tame(&self, subject: &Subject) -> bool {
-        self.fault.iter().all(|(_, fault)| match subject.tolerates {
+        self.faults.iter().all(|(_, fault)| match subject.tolerates {
             Some(_) => subject.is_tolerated(fault.kind()),
             None => [all_servers(), any_server()].iter().all(|it| fault.target() != Some(it)),
         })
