@@ -103,9 +103,11 @@ fn a_session_of_zookeeper_outlasts_long_work_and_ends_at_a_tick() {
 fn the_lock_delay_of_consul_does_not_protect_long_work() {
     let long = sampled("'consul-lock'", LONG_WORK);
     assert!(long.result.long_work.is_none());
-    assert!(limit(&long, Hazard::Pause) < seconds(2));
+    // A pause uses up the session, which lasts 30 s. An outage fails the health check after 6 s.
+    assert!(limit(&long, Hazard::Pause) < seconds(15));
+    assert!(limit(&long, Hazard::Unreachable) < seconds(4));
     let short = sampled("'consul-lock'", "[environment]\nholds = { max = '1s' }");
-    assert!(limit(&short, Hazard::Pause) > seconds(19));
+    assert!(limit(&short, Hazard::Pause) > seconds(30));
 }
 
 #[test]
