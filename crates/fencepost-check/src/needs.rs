@@ -51,7 +51,8 @@ impl Needs {
         let [latency, sync] = [&plan.network.latency, &plan.disk.sync].map(|it| it.quantile(u64::MAX / 2));
         // A leader has to be found, and asks its followers before it answers.
         let has_leader = descriptor.roles.iter().any(|(role, _)| *role == "leader");
-        let rounds = if has_leader { 3 } else { 1 };
+        let awaits_standby = plan.variant.settings.get("replication") == Some(&"sync".into());
+        let rounds = if has_leader { 3 } else { 1 + u64::from(awaits_standby) };
         // Other locks finish the attempt that they have begun, however impatient the caller is.
         let patience = has_leader.then_some(("patience", plan.workload.patience));
         // A sync waits for the one that is under way.
