@@ -158,9 +158,7 @@ fn a_missing_deployment_is_asked_for() {
     let (durable, _) = headroom(", persistence = 'aof-always'");
     assert!(matches!(durable, Headroom::NotKnown(_)), "there may be replicas");
     assert_eq!(headroom(", persistence = 'none'").0, Headroom::None);
-    let (unpromised, text) = headroom(", replicas = 1");
-    assert_eq!(unpromised, Headroom::NotPromised);
-    assert!(text.starts_with("No: nothing guarantees that this lock survives"));
+    assert_eq!(headroom(", replicas = 1").0, Headroom::None, "it does not wait for a replica that is away");
     assert_eq!(headroom(", replicas = 0, persistence = 'aof-always'").0, Headroom::Unlimited);
 }
 
@@ -327,8 +325,10 @@ fn a_hazard_without_any_headroom_gets_a_remedy() {
 /// The report says that `WAIT` does not guarantee a safe failover, although no single fault breaks the lock.
 #[test]
 fn waiting_for_a_replica_guarantees_nothing() {
-    let advised = Advised::ordinary(r#"lock = { preset = "redisson-rlock", replicas = 1 }"#);
+    let lock = "lock = 'redis-failover'\nsettings = { ttl = '30s', renew = '10s', replicas = 1, wait = 1 }";
+    let advised = Advised::of(&format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
     assert_eq!(advised.row(Hazard::Failover).headroom, Headroom::NotPromised);
+    assert!(advised.text.starts_with("No: nothing guarantees that this lock survives"));
 }
 
 #[test]
