@@ -19,8 +19,12 @@ struct ExpectedFailure {
 /// All other commands have to end with 0.
 const EXPECTED_FAILURES: &[ExpectedFailure] = &[
     // These two presets have their libraries' bugs.
-    ExpectedFailure { command: "verify redsync", prints: "FAILED" },
-    ExpectedFailure { command: "verify go-lockfile", prints: "FAILED" },
+    ExpectedFailure { command: "verify redsync", prints: "(no-lost-update)" },
+    ExpectedFailure { command: "verify go-lockfile", prints: "(exclusive-grant)" },
+    // These three are no locks.
+    ExpectedFailure { command: "verify none", prints: "(exclusive-belief)" },
+    ExpectedFailure { command: "verify always", prints: "(exclusive-grant)" },
+    ExpectedFailure { command: "verify never", prints: "(progress)" },
 ];
 
 /// Runs the commands that have one of these words, or all if there is none.
