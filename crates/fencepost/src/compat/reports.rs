@@ -290,14 +290,16 @@ pub mod report {
 
     /// See [`fencepost_report::program`].
     pub mod program {
+        #[cfg(feature = "full")]
+        #[doc(hidden)]
+        pub use fencepost_report::program::parts;
         pub use fencepost_report::program::{
             StoryStep, TryFinding, TryReport, annotations, finding_text, hint, junit, margin_note, page,
             setup_text, summary, unfinished,
         };
         #[doc(hidden)]
         pub use fencepost_report::program::{
-            activity, causes, facts, faults, figures, jobs, obstacles, parts, races, searched, troubles,
-            words,
+            activity, causes, facts, faults, figures, jobs, obstacles, races, searched, troubles, words,
         };
     }
 
