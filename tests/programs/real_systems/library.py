@@ -1,4 +1,7 @@
-"""A lock library on Redis with its adapter. Arguments: the server's host, a bug, and perhaps `deletes-any-key`."""
+"""A lock library on Redis with its adapter.
+
+Arguments: the server's host, a bug, and perhaps `deletes-any-key`.
+"""
 
 import _thread
 import json
