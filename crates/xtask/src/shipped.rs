@@ -9,9 +9,10 @@ use crate::bench_grid::release_program;
 use crate::cost::{MAX_MEGABYTES, MeasuredCommand};
 use crate::outcome::TaskOutcome;
 
-/// A command that is right to fail.
+/// A command that is right to fail, or to be unclear.
 struct ExpectedFailure {
     command: &'static str,
+    code: u8,
     /// A part of the output that names the cause.
     prints: &'static str,
 }
@@ -19,12 +20,19 @@ struct ExpectedFailure {
 /// All other commands have to end with 0.
 const EXPECTED_FAILURES: &[ExpectedFailure] = &[
     // These two presets have their libraries' bugs.
-    ExpectedFailure { command: "verify redsync", prints: "(no-lost-update)" },
-    ExpectedFailure { command: "verify go-lockfile", prints: "(exclusive-grant)" },
+    ExpectedFailure { command: "verify redsync", code: 1, prints: "(no-lost-update)" },
+    ExpectedFailure { command: "verify go-lockfile", code: 1, prints: "(exclusive-grant)" },
     // These three are no locks.
-    ExpectedFailure { command: "verify none", prints: "(exclusive-belief)" },
-    ExpectedFailure { command: "verify always", prints: "(exclusive-grant)" },
-    ExpectedFailure { command: "verify never", prints: "(progress)" },
+    ExpectedFailure { command: "verify none", code: 1, prints: "(exclusive-belief)" },
+    ExpectedFailure { command: "verify always", code: 1, prints: "(exclusive-grant)" },
+    ExpectedFailure { command: "verify never", code: 1, prints: "(progress)" },
+    ExpectedFailure { command: "compare none", code: 1, prints: "UNEXPECTED job-work/" },
+    ExpectedFailure { command: "compare always", code: 1, prints: "UNEXPECTED job-work/" },
+    ExpectedFailure { command: "compare never", code: 2, prints: "never had a holder" },
+    // A semaphore admits several holders, and the job of `compare` needs a single one.
+    ExpectedFailure { command: "compare redis-semaphore", code: 1, prints: "UNEXPECTED job-work/" },
+    ExpectedFailure { command: "compare consul-semaphore", code: 1, prints: "UNEXPECTED job-work/" },
+    ExpectedFailure { command: "compare zookeeper-semaphore", code: 1, prints: "UNEXPECTED job-work/" },
 ];
 
 /// Runs the commands that have one of these words, or all if there is none.
@@ -76,7 +84,7 @@ fn verdict(code: u8) -> &'static str {
 /// `None` if the result is the expected one. Times depend on the machine, so they are only printed.
 fn surprise(command: &str, result: &MeasuredCommand) -> Option<String> {
     let failure = EXPECTED_FAILURES.iter().find(|it| it.command == command);
-    let expected = u8::from(failure.is_some());
+    let expected = failure.map_or(0, |it| it.code);
     if result.code != expected {
         return Some(format!("ended with {}, and not with {expected}", result.code));
     }
@@ -132,7 +140,7 @@ mod tests {
         assert!(!is_surprise("verify raft", 0, "", MAX_MEGABYTES));
         assert!(is_surprise("verify raft", 0, "", MAX_MEGABYTES + 1));
         assert!([1, 2, 124, 255].into_iter().all(|code| is_surprise("verify raft", code, "", 1)));
-        let ExpectedFailure { command, prints } = EXPECTED_FAILURES[0];
+        let ExpectedFailure { command, prints, .. } = EXPECTED_FAILURES[0];
         assert!(!is_surprise(command, 1, prints, 1));
         assert!(is_surprise(command, 0, prints, 1));
         assert!(is_surprise(command, 1, "something else", 1));
