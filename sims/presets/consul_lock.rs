@@ -8,8 +8,8 @@ use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Sett
 /// How long an agent that is cut off from the servers lets its clients wait for an error. Measured with
 /// Consul 1.7.3: 32 s and 33 s.
 const AGENT_SILENCE: Span = Span::from_secs(30);
-/// How long the library waits for an agent that it cannot reach. It has no time-out there, so TCP's keep-alive ends the
-/// wait. Measured with `api` 1.34.5.
+/// The time until the library gives up on an unreachable agent. It sets no time-out, so TCP's keep-alive ends the wait.
+/// Measured with `api` 1.34.5.
 const UNREACHABLE_AGENT: Span = Span::from_secs(196);
 
 pub(super) const PRESET: Preset = Preset {

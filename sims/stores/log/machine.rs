@@ -59,8 +59,8 @@ pub trait StateMachine: 'static {
     /// deadline. To restart the timer, return a different `Deadline` value.
     fn deadlines(&self) -> Vec<(Self::Deadline, Span)>;
 
-    /// Those of the deadlines that every member times from when it applies them, so that a new leader does not start
-    /// them again.
+    /// Returns the deadlines that a new leader does not restart. Every member starts a timer for such a deadline when it
+    /// applies the command that sets it.
     fn deadlines_of_every_member(&self) -> Vec<(Self::Deadline, Span)> {
         Vec::new()
     }

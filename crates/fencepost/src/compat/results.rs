@@ -1,4 +1,4 @@
-//! The names in searches, advice, stored runs and reports.
+//! The names in searches, advice and stored runs.
 
 /// See [`fencepost_advise::advise`].
 pub mod advise {
