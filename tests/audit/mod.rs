@@ -158,6 +158,12 @@ fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
 #[test]
 #[ignore = "needs --long"]
 fn the_grid_is_right_for_a_thousand_drawn_settings() {
+    audit(8, 1_000, |_| true, |it| flaws(it, &CHECKS));
+}
+
+#[test]
+#[ignore = "needs --long"]
+fn the_grid_is_right_for_a_thousand_further_settings() {
     audit(9, 1_000, |_| true, |it| flaws(it, &CHECKS));
 }
 
