@@ -2,7 +2,7 @@
 
 use super::{ExcessCause, Scope};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT};
-use fencepost_model::{Assumption, Evidence, Site, Span, TenureId};
+use fencepost_model::{Assumption, Evidence, OwnerId, Site, Span, TenureId};
 
 /// The longest delay of the tenure's messages. Where a lock keeps its owners apart whatever the delays, only an
 /// operation that arrives after its owner has stopped can do harm, so no other message counts. Its replies can
@@ -18,7 +18,8 @@ pub(super) fn longest_delay(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Ex
         }
     }
     if tolerates_delays && scope.met.is_some() {
-        return Some((tenure.delay_past_belief, ExcessCause::Message(tenure.owner(), None)));
+        let delay = by_owners_clock(scope, tenure.owner(), tenure.delay_past_belief);
+        return Some((delay, ExcessCause::Message(tenure.owner(), None)));
     }
     let Some(attempt) = scope.state.attempt(tenure.attempt) else {
         return tenure
@@ -27,6 +28,17 @@ pub(super) fn longest_delay(scope: &Scope<'_>, id: TenureId) -> Option<(Span, Ex
     };
     let delay = attempt.longest_delay + scope.state.stop_before_unseen_grant(tenure);
     Some((delay, ExcessCause::Message(tenure.owner(), attempt.slowest_target)))
+}
+
+/// A time as long as the owner's clock makes it, if that runs fast. The owner gives up a write by its own clock.
+fn by_owners_clock(scope: &Scope<'_>, owner: OwnerId, time: Span) -> Span {
+    let state = scope.state;
+    let Some(machine) = state.process_of(owner).and_then(|it| state.machine(state.machine_of(it)?)) else {
+        return time;
+    };
+    let instants = std::iter::once(scope.from).chain(machine.rate_changes(scope.from, scope.to));
+    let fastest = instants.map(|at| machine.rate_at(at)).max().unwrap_or(0);
+    time + time.millionths(u64::try_from(fastest).unwrap_or(0))
 }
 
 /// Counts the tenure's duplicated operations. A late write or a lost update at the resource shows at once, so the
