@@ -4,10 +4,11 @@ mod lock;
 mod projection;
 
 use super::DESCRIPTOR;
-use crate::shared::owner_claims::service_claims;
+use crate::shared::owner_claims::{claim, never, service_claims};
 use crate::shared::recipe::{SemaphoreSettings, semaphore_claims, semaphore_features, settings_with};
 use crate::shared::system_parts::SystemParts;
-use fencepost_model::{ClaimContext, Descriptor, SettingValue, Span, ToleranceContext};
+use fencepost_model::property_name::USABLE_LEASE;
+use fencepost_model::{Assumption, ClaimContext, Descriptor, SettingValue, Span, ToleranceContext};
 
 /// The name of the key that lists the holders, in the folder of the semaphore.
 const HOLDERS: &str = ".lock";
@@ -22,7 +23,11 @@ pub(crate) fn system() -> SystemParts {
         defects: &[],
         // `capacity` is not claimed: no lock-delay protects an expired session's permit, so it can be
         // reassigned while its holder still works.
-        claims: |_| semaphore_claims(service_claims()),
+        claims: |_| {
+            // The library does not check its own session after a wait, so a dead session can take a permit.
+            let usable = claim(USABLE_LEASE, vec![never(Assumption::SessionSurvives)]);
+            [semaphore_claims(service_claims()), vec![usable]].concat()
+        },
         tolerances: |inputs| {
             let mut settings = inputs.context.settings.clone();
             settings.set("lock-delay", SettingValue::Span(Span::ZERO));
