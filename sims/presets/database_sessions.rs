@@ -2,7 +2,8 @@
 
 use super::database::{POOLER, REPLICATION, on_database};
 use super::option::{FLAG, TIME, millis, seconds};
-use fencepost_model::{Preset, PresetOption, Settings, Span};
+use crate::data_sheet::declare::{LEASE, TIMEOUT};
+use fencepost_model::{MappedSettings, Preset, PresetOption, SettingValue, Settings, Span};
 
 const IDLE_IN_TRANSACTION: PresetOption = option! {
     /// setting of PostgreSQL: time after which it ends a session that is idle in a transaction, in
@@ -10,6 +11,26 @@ const IDLE_IN_TRANSACTION: PresetOption = option! {
     "idle_in_transaction_session_timeout" = Span::ZERO, TIME
         => "idle-timeout, if the lock belongs to a transaction"
 };
+
+const KEEPALIVES_IDLE: PresetOption = option! {
+    /// setting of PostgreSQL: silence after which it probes a client's machine, in seconds
+    "tcp_keepalives_idle" = Span::from_secs(7200), LEASE => "keepalive-idle"
+};
+
+const KEEPALIVES_INTERVAL: PresetOption = option! {
+    /// setting of PostgreSQL: time between two of the nine probes, in seconds
+    "tcp_keepalives_interval" = Span::from_secs(75), TIMEOUT => "keepalive-interval"
+};
+
+fn on_postgres(
+    lock: &'static str,
+    options: &Settings,
+    mut settings: Vec<(&'static str, SettingValue)>,
+) -> MappedSettings {
+    settings.push(("keepalive-idle", options.span(KEEPALIVES_IDLE.spec.name).into()));
+    settings.push(("keepalive-interval", options.span(KEEPALIVES_INTERVAL.spec.name).into()));
+    on_database(lock, options, settings)
+}
 
 pub(super) const ADVISORY: Preset = Preset {
     name: "pg-advisory-lock",
@@ -27,6 +48,8 @@ pub(super) const ADVISORY: Preset = Preset {
         /// not an option of the library: interval at which your code sends a query on the lock's connection;
         /// `0s` for never
         "keep-alive" = Span::ZERO, TIME => "renew = keep-alive";
+        KEEPALIVES_IDLE;
+        KEEPALIVES_INTERVAL;
         REPLICATION;
     },
     older_defaults: &[],
@@ -40,7 +63,7 @@ pub(super) const ADVISORY: Preset = Preset {
             ("idle-timeout", options.span(timeout).into()),
             ("renew", options.span("keep-alive").into()),
         ];
-        Ok(on_database("postgres-advisory", options, settings))
+        Ok(on_postgres("postgres-advisory", options, settings))
     },
     code,
     for_long_work: NO_LEASE,
@@ -54,7 +77,6 @@ pub(super) const ADVISORY: Preset = Preset {
         all
     },
     not_modelled: &[
-        SAME_CONNECTION,
         "the package `advisory-lock` for Node ends the process when its connection breaks; in the model, the work goes on",
     ],
 };
@@ -81,21 +103,18 @@ pub(super) const PYMYSQLLOCK: Preset = Preset {
     code,
     for_long_work: NO_LEASE,
     warnings,
-    not_modelled: &[
-        SAME_CONNECTION,
-        "a ping and the release may use the connection at the same time, and then fail",
-    ],
+    not_modelled: &["a ping and the release may use the connection at the same time, and then fail"],
 };
 
 pub(super) const QUARTZ: Preset = Preset {
     name: "quartz",
     about: "the row lock of Quartz's JDBC job store: `SELECT … FOR UPDATE` on a row of `QRTZ_LOCKS`",
     follows: "Quartz 2: StdRowLockSemaphore.java (github.com/quartz-scheduler/quartz)",
-    options: &[IDLE_IN_TRANSACTION, POOLER, REPLICATION],
+    options: &[IDLE_IN_TRANSACTION, KEEPALIVES_IDLE, KEEPALIVES_INTERVAL, POOLER, REPLICATION],
     older_defaults: &[],
     convert: |options| {
         let timeout = options.span(IDLE_IN_TRANSACTION.spec.name);
-        Ok(on_database("sql-for-update", options, vec![("idle-timeout", timeout.into())]))
+        Ok(on_postgres("sql-for-update", options, vec![("idle-timeout", timeout.into())]))
     },
     code,
     for_long_work: NO_LEASE,
@@ -103,20 +122,16 @@ pub(super) const QUARTZ: Preset = Preset {
         let scope = "Quartz holds this lock only while it updates its own tables, not while your job runs";
         [vec![scope.to_owned()], warnings(options)].concat()
     },
-    not_modelled: &[
-        SAME_CONNECTION,
-        "the check-ins by which Quartz declares a node dead, and runs its jobs again",
-    ],
+    not_modelled: &["the check-ins by which Quartz declares a node dead, and runs its jobs again"],
 };
 
 const NO_LEASE: &str = "the lock has no lease, but its connection must not be idle for too long. A longer idle time-out \
                         helps too, but only if the server and every proxy before it are yours to configure";
-const SAME_CONNECTION: &str = "work on the lock's own connection, which fails when the lock is lost";
 
 fn warnings(_: &Settings) -> Vec<String> {
     vec![
-        "this answer is about work outside the lock's own connection. Statements on that connection fail when the \
-         session ends, so write through it if you can"
+        "the lock does not protect work outside the lock's own connection. Statements on that connection fail when the \
+         session ends, so write through it if you can: `gate = \"same-transaction\"`"
             .to_owned(),
         "if the holder's whole machine vanishes, the lock stays until TCP keepalives or an idle time-out end the \
          session: over 2 hours by default"
@@ -133,7 +148,9 @@ fn code(options: &Settings, option: &str) -> Option<String> {
             let every = options.span(option);
             format!("SELECT 1;  -- on the lock's connection, every {every}: keep-alive = \"{every}\"")
         }
-        "wait_timeout" => format!("SET {option} = {};", millis(options.span(option)).div_ceil(1_000)),
+        "wait_timeout" | "tcp_keepalives_idle" | "tcp_keepalives_interval" => {
+            format!("SET {option} = {};", millis(options.span(option)).div_ceil(1_000))
+        }
         _ if option.starts_with("idle_") => format!("SET {option} = {};", millis(options.span(option))),
         _ => return None,
     })

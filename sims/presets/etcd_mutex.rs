@@ -121,7 +121,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     if !options.flag("watches-done") {
         warnings.push(
             "your work does not stop when the session ends: watch `session.Done()`, and let your database check a \
-             fencing token (`Header().Revision`)"
+             fencing token (the `CreateRevision` of `Key()`)"
                 .to_owned(),
         );
     }

@@ -4,6 +4,7 @@
 
 pub mod advise;
 mod compat;
+pub mod job;
 pub mod remedies;
 #[cfg(test)]
 mod testing;

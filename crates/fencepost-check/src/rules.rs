@@ -405,7 +405,11 @@ mod tests {
         for commit in [Commit::BeforeRelease, Commit::AfterRelease] {
             let resting = Gate::ALL.iter().filter(|(gate, ..)| rests_on(commit, *gate) == 1);
             let words: Vec<&str> = resting.map(|(_, word, _)| *word).collect();
-            assert_eq!(words, ["none", "token-strict", "token-writes-only"], "{commit:?}");
+            assert_eq!(
+                words,
+                ["none", "token-strict", "token-writes-only", "same-transaction"],
+                "{commit:?}"
+            );
         }
     }
 

@@ -150,7 +150,11 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         let env = &self.owner.env;
         let deadline = env.mono() + self.owner.plan.resource_timeout;
         let tag = env.tag_operation(self.owner.id, self.tag.attempt);
-        match env.run_tagged(tag, Some(self.tenure), env.resource(None, request, deadline)).await {
+        let reply = match self.owner.lock.access_data(&self.proof, request, deadline) {
+            Some(access) => env.run_tagged(tag, Some(self.tenure), access).await,
+            None => env.run_tagged(tag, Some(self.tenure), env.resource(None, request, deadline)).await,
+        };
+        match reply {
             Reply::Done(reply) => Ok(reply),
             Reply::Refused | Reply::Unknown => Err(LockLost::Unknown),
         }

@@ -63,8 +63,8 @@ pub use env::{DrawnTime, Env, ObservedEnv, TaskHandle};
 pub use guard::{Guard, LockLost};
 pub use lease::{Lease, LeaseChange};
 pub use lock::{
-    AcquireRequest, Acquired, AnyLock, AnyProof, ErasedLock, Extended, Grant, Lock, ReentryResult, Released,
-    Status,
+    AcquireRequest, Acquired, AnyLock, AnyProof, DataAccess, ErasedLock, Extended, Grant, Lock,
+    ReentryResult, Released, Status,
 };
 pub use owner::{AcquireError, Owner};
 pub use probe::probe;

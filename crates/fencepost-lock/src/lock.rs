@@ -1,6 +1,6 @@
 //! The [`Lock`] trait, which the author of a lock implements, and the results of its calls.
 
-use crate::{Lease, LocalBoxFuture};
+use crate::{Lease, LocalBoxFuture, Reply, ResourceReply, ResourceRequest};
 use fencepost_model::{Mode, Mono, Refusal, Slot, Token};
 use std::any::Any;
 use std::future::Future;
@@ -51,7 +51,21 @@ pub trait Lock: 'static {
     fn status(&self, _name: Arc<str>, _proof: Option<&Self::Proof>) -> impl Future<Output = Status> {
         async { Status::Unknown }
     }
+
+    /// Reads or writes the protected data over the lock's own connection. `None` if the data is at the resource.
+    #[doc(hidden)]
+    fn access_data(
+        &self,
+        _proof: &Self::Proof,
+        _request: ResourceRequest,
+        _deadline: Mono,
+    ) -> Option<DataAccess> {
+        None
+    }
 }
+
+#[doc(hidden)]
+pub type DataAccess = LocalBoxFuture<Reply<ResourceReply>>;
 
 /// The result of a successful acquire.
 #[derive(Clone)]
@@ -142,6 +156,15 @@ pub trait AnyLock {
     fn leave(&self, proof: AnyProof) -> LocalBoxFuture<ReentryResult>;
     fn release(&self, proof: AnyProof) -> LocalBoxFuture<Released>;
     fn status(&self, name: Arc<str>, proof: Option<AnyProof>) -> LocalBoxFuture<Status>;
+    #[doc(hidden)]
+    fn access_data(
+        &self,
+        _proof: &AnyProof,
+        _request: ResourceRequest,
+        _deadline: Mono,
+    ) -> Option<DataAccess> {
+        None
+    }
 }
 
 /// Adapts a [`Lock`] to [`AnyLock`].
@@ -196,5 +219,9 @@ impl<L: Lock> AnyLock for ErasedLock<L> {
     fn status(&self, name: Arc<str>, proof: Option<AnyProof>) -> LocalBoxFuture<Status> {
         let lock = self.0.clone();
         Box::pin(async move { lock.status(name, proof.as_ref().map(downcast_proof)).await })
+    }
+
+    fn access_data(&self, proof: &AnyProof, request: ResourceRequest, deadline: Mono) -> Option<DataAccess> {
+        self.0.access_data(downcast_proof(proof), request, deadline)
     }
 }

@@ -42,13 +42,15 @@ named! {
         TokenWritesOnly = "token-writes-only",
         /// flawed: as `token`, but it checks and writes in two steps
         TokenTwoStep = "token-two-step",
+        /// the data is in the lock's database, and is written over the connection that holds the lock
+        SameTransaction = "same-transaction",
     }
 }
 
 impl Gate {
     /// Whether the gate compares fencing tokens. A lock without tokens cannot use it.
     pub const fn needs_tokens(self) -> bool {
-        !matches!(self, Gate::None | Gate::OncePerKey | Gate::IfVersion)
+        !matches!(self, Gate::None | Gate::OncePerKey | Gate::IfVersion | Gate::SameTransaction)
     }
 
     /// Whether the gate lets one write per version of the data through, whoever sends it. The order of the
@@ -65,13 +67,13 @@ impl Gate {
     /// Whether this gate always prevents a duplicated write from being applied twice, however late it
     /// arrives.
     pub const fn refuses_copies(self) -> bool {
-        matches!(self, Gate::TokenSeq | Gate::TokenStrict | Gate::OncePerKey | Gate::IfVersion)
+        self.checks_versions() || matches!(self, Gate::TokenSeq | Gate::TokenStrict | Gate::SameTransaction)
     }
 
     /// Whether an external provider, such as a payment service, can make this check. It cannot compare data
     /// versions (`IfVersion`), because only the resource knows them.
     pub const fn fits_provider(self) -> bool {
-        !matches!(self, Gate::IfVersion)
+        !matches!(self, Gate::IfVersion | Gate::SameTransaction)
     }
 
     /// Whether the resource's check is deliberately buggy. Using such a check counts as a planted defect.

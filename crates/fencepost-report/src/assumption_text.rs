@@ -22,7 +22,7 @@ fn describe(exceeded: &Exceeded) -> String {
             format!("{by} was suspended, and its clock did not count that time ({size})")
         }
         Assumption::OwnerObeysDeadline => format!("{by} ignored its deadline"),
-        Assumption::RenewalsGetThrough => format!("{by} got no answer from the store for too long ({size})"),
+        Assumption::RenewalsGetThrough => format!("{by} did not reach the store for too long ({size})"),
         Assumption::WorkWithinLease => format!("{by} worked for longer than its lease ({size})"),
         Assumption::DurableNodes => format!("{by} lost data in a restart"),
         Assumption::SynchronousReplication => format!("a failover lost data of {by}"),

@@ -67,6 +67,15 @@ pub(crate) fn escape_markdown(text: &str) -> String {
     plain
 }
 
+/// Escapes a sentence for Markdown, and keeps its names in backticks as code.
+pub(crate) fn markdown_sentence(text: &str) -> String {
+    let is_plain = |code: &str| !code.is_empty() && !code.contains(|it: char| it == '|' || it.is_control());
+    let part = |(index, part): (usize, &str)| {
+        if index % 2 == 1 && is_plain(part) { inline_code(part) } else { escape_markdown(part) }
+    };
+    if text.contains("``") { escape_markdown(text) } else { text.split('`').enumerate().map(part).collect() }
+}
+
 /// Formats text as code in Markdown. The backticks around it outnumber those inside, so that it stays as it is.
 pub(crate) fn inline_code(text: &str) -> String {
     let longest = text.split(|letter| letter != '`').map(str::len).max().unwrap_or(0);

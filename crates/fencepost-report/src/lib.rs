@@ -27,6 +27,8 @@ pub mod necessary;
 pub mod page;
 mod paint;
 pub mod program;
+#[doc(hidden)]
+pub mod recipe;
 pub mod remedies;
 mod replay;
 pub mod search;

@@ -33,6 +33,7 @@ fn gate_description(gate: Gate) -> &'static str {
         Gate::None => "no check",
         Gate::OncePerKey => "a unique key for each job",
         Gate::IfVersion => "compare versions on write",
+        Gate::SameTransaction => "write in the lock's transaction",
         _ => "a fencing token",
     }
 }

@@ -35,9 +35,17 @@ pub fn wrapped(first: &str, rest: &str, text: &str, width: usize) -> String {
 
 /// Formats names and their descriptions in two columns. Descriptions are wrapped.
 pub fn two_columns(indent: &str, rows: &[(impl AsRef<str>, impl AsRef<str>)]) -> String {
+    two_columns_within(indent, rows, TEXT)
+}
+
+pub(crate) fn two_columns_within(
+    indent: &str,
+    rows: &[(impl AsRef<str>, impl AsRef<str>)],
+    room: usize,
+) -> String {
     let width = rows.iter().map(|(name, _)| name.as_ref().chars().count()).max().unwrap_or(0) + 2;
     let blank = " ".repeat(indent.len() + width);
-    let line = |name: &str, about: &str| wrapped(&format!("{indent}{name:<width$}"), &blank, about, TEXT);
+    let line = |name: &str, about: &str| wrapped(&format!("{indent}{name:<width$}"), &blank, about, room);
     rows.iter().map(|(name, about)| line(name.as_ref(), about.as_ref())).collect()
 }
 

@@ -22,18 +22,21 @@ impl Adjustment {
     fn is_true_of(self, variant: &Variant) -> bool {
         match self {
             Adjustment::Lease(lease) => variant.lease() == Some(lease),
-            Adjustment::Renewal(interval) => variant.renewal() == Some(interval),
+            Adjustment::Renewal(interval) => {
+                [variant.configured_renewal(), variant.time("renew")].contains(&Some(interval))
+                    && variant.renewal().is_some()
+            }
             Adjustment::Servers(count) => variant.server_count() == count,
             Adjustment::Tokens => variant.has_tokens(),
         }
     }
 
-    /// The values to try in each setting. A library may only have a switch for renewal, or count only the replicas.
+    /// The values to try in each setting. A library may only have a switch for renewal, count only the replicas, or have one standby.
     fn values(self) -> Vec<SettingValue> {
         match self {
             Adjustment::Lease(lease) => vec![lease.into()],
             Adjustment::Renewal(interval) => vec![interval.into(), true.into()],
-            Adjustment::Servers(count) => vec![count.into(), count.saturating_sub(1).into()],
+            Adjustment::Servers(count) => vec![count.into(), count.saturating_sub(1).into(), "async".into()],
             Adjustment::Tokens => vec![true.into()],
         }
     }
@@ -79,20 +82,91 @@ impl Variant {
         servers.data().len() as u64
     }
 
-    /// This variant with at most one setting or option changed; `None` if no such change has the wanted effect.
+    /// The options of the lock's library with their values, or else its settings.
+    pub fn options(&self) -> Vec<(SettingSpec, SettingValue)> {
+        let (specs, values) = match &self.preset {
+            Some(chosen) => {
+                (chosen.preset.options.iter().map(|option| option.spec).collect(), &chosen.options)
+            }
+            None => (self.descriptor.settings.to_vec(), &self.settings),
+        };
+        specs.into_iter().filter_map(|spec| Some((spec, values.get(spec.name)?.clone()))).collect()
+    }
+
+    /// This variant with as few options changed as possible; `None` if no such change has the wanted effect.
     pub fn adjusted(&self, wanted: Adjustment, vocabulary: &Vocabulary) -> Option<Variant> {
         if wanted.is_true_of(self) {
             return Some(self.clone());
         }
-        let specs: Vec<SettingSpec> = match &self.preset {
-            Some(chosen) => chosen.preset.options.iter().map(|option| option.spec).collect(),
-            None => self.descriptor.settings.to_vec(),
+        self.with_one_change(wanted, vocabulary).or_else(|| match wanted {
+            Adjustment::Servers(_) => self.with_replicas(vocabulary)?.adjusted(wanted, vocabulary),
+            Adjustment::Lease(lease) => self.with_other_times(lease, wanted, vocabulary),
+            Adjustment::Renewal(_) => self.with_other_times(self.lease()?, wanted, vocabulary),
+            Adjustment::Tokens => None,
+        })
+    }
+
+    /// The library's own reason against this value; `None` if it gives none.
+    pub fn objection(&self, wanted: Adjustment) -> Option<String> {
+        let (chosen, value) = (self.preset.as_ref()?, wanted.values().remove(0));
+        let present = match wanted {
+            Adjustment::Lease(_) => self.lease()?,
+            Adjustment::Renewal(_) => self.configured_renewal()?,
+            _ => return None,
         };
+        let (spec, _) = self.options().into_iter().find(|(_, value)| *value == present.into())?;
+        let conflict = (chosen.preset.convert)(&chosen.with(spec.name, value).options).err()?;
+        Some(format!("`{}` does not fit: {}", conflict.option, conflict.why))
+    }
+
+    /// The model `NAME-failover` with the settings of this one; `None` if there is no such model.
+    fn with_replicas(&self, vocabulary: &Vocabulary) -> Option<Variant> {
+        let descriptor = *vocabulary.system(&format!("{}-failover", self.descriptor.name))?;
+        let mut settings = Settings::defaults(descriptor.settings);
+        for (name, value) in self.stated_settings(vocabulary) {
+            settings.get(name)?;
+            settings.set(name, value.clone());
+        }
+        (self.preset.is_none() && self.defects.is_empty()).then(|| Variant {
+            descriptor,
+            settings,
+            ..self.clone()
+        })
+    }
+
+    /// A library may demand that its times fit each other. So one or two that the user has not set keep their usual
+    /// share of the lease.
+    fn with_other_times(&self, lease: Span, wanted: Adjustment, vocabulary: &Vocabulary) -> Option<Variant> {
+        let chosen = self.preset.as_ref()?;
+        let usual_lease = vocabulary.variant_named(chosen.preset.name)?.lease()?;
+        let scaled = |(spec, value): (SettingSpec, SettingValue)| {
+            let SettingValue::Span(time) = value else { return None };
+            let nanos = u128::from(time.0) * u128::from(lease.0) / u128::from(usual_lease.0);
+            let value = SettingValue::from(Span::from_millis(u64::try_from(nanos.div_ceil(1_000_000)).ok()?));
+            (chosen.position(spec.name).is_none() && spec.kind.check(&value).is_ok())
+                .then_some((spec.name, value))
+        };
+        let times = Vec::from_iter(self.options().into_iter().filter_map(scaled));
+        let with_each = |lock: &Variant| {
+            Vec::from_iter(
+                times.iter().filter_map(|(name, value)| lock.with_option(name, value.clone(), vocabulary)),
+            )
+        };
+        let with_one = with_each(self);
+        let with_two = with_one.iter().flat_map(with_each);
+        let prepared = with_one.iter().cloned().chain(with_two);
+        prepared
+            .filter_map(|it| it.with_one_change(wanted, vocabulary))
+            .find(|it| wanted.keeps_the_rest(self, it))
+    }
+
+    fn with_one_change(&self, wanted: Adjustment, vocabulary: &Vocabulary) -> Option<Variant> {
+        let specs = Vec::from_iter(self.options().into_iter().map(|(spec, _)| spec));
         let changes =
             wanted.values().into_iter().flat_map(|value| specs.iter().map(move |spec| (spec, value.clone())));
         changes
             .filter(|(spec, value)| spec.kind.check(value).is_ok())
-            .filter_map(|(spec, value)| self.with_value(spec.name, value, vocabulary))
+            .filter_map(|(spec, value)| self.with_option(spec.name, value, vocabulary))
             .find(|changed| wanted.is_true_of(changed) && wanted.keeps_the_rest(self, changed))
     }
 
@@ -103,7 +177,8 @@ impl Variant {
         }
     }
 
-    fn with_value(&self, name: &str, value: SettingValue, vocabulary: &Vocabulary) -> Option<Variant> {
+    /// This variant with another value for one of its [`options`](Variant::options); `None` if its library refuses that.
+    pub fn with_option(&self, name: &str, value: SettingValue, vocabulary: &Vocabulary) -> Option<Variant> {
         let mut changed = self.clone();
         let Some(chosen) = &mut changed.preset else {
             changed.settings.set(name, value);

@@ -5,11 +5,11 @@ use crate::read;
 use crate::section::{Section, Word, in_file_order, table_of};
 use crate::variants::Variants;
 use crate::{Diagnostics, SOMETIMES_EVENTS, Variant, Vocabulary, words};
-use fencepost_model::Gate;
 use fencepost_model::compat::NEWER_PROPERTIES;
 use fencepost_model::property_name::{
     EXCLUSIVE_EFFECT, KEEPS_SERVING, ON_REQUEST, SEEN_BY_CALLERS, WELL_BEHAVED,
 };
+use fencepost_model::{Gate, Span};
 use std::collections::BTreeMap;
 
 /// The expected verdicts of a scenario. A violation that neither `broken` nor `may_break` lists is
@@ -22,6 +22,8 @@ pub struct Expectations {
     pub may_break: BTreeMap<String, Vec<&'static str>>,
     /// Events that each variant must show at least once, such as `lease-expiry`, `fired:kill`.
     pub sometimes: Vec<String>,
+    /// The size down to which a margin may shrink since an earlier run; `None` if it may not shrink.
+    pub accepted_margin: Option<Span>,
     /// The line number of each entry in `[expect]`. The key is the variant's name (empty if the entry applies
     /// to all variants) and the name of the property or event.
     lines: BTreeMap<(String, String), usize>,
@@ -119,7 +121,8 @@ pub(crate) fn expect(
         return Expectations { line: 1, ..Expectations::default() };
     };
     let line = words::line_at(&errors.text, section.span.start);
-    let expect = Expectations { line, ..Expectations::default() };
+    let accepted_margin = section.span("accept-margin", errors);
+    let expect = Expectations { line, accepted_margin, ..Expectations::default() };
     let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, errors };
     // Every property must hold unless `broken` or `may-break` lists it. So `always` needs only its lines.
     for word in section.words("always", reader.errors).unwrap_or_default() {

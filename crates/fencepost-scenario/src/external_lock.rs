@@ -85,7 +85,12 @@ impl Scenario {
         if external.gate.is_none() {
             let gate = common_value(&peers, |variant| variant.gate);
             let fits = external.like.is_some() || !gate.needs_tokens() || variant.has_tokens();
+            let fits = fits && (gate != Gate::SameTransaction || variant.can_share_transaction());
             variant.gate = if fits { gate } else { Gate::None };
+        }
+        if variant.gate == Gate::SameTransaction && !variant.can_share_transaction() {
+            let message = format!("`{}` cannot write in the lock's own transaction here", external.lock);
+            return Err(error(external, "gate-needs-session", message, crate::cure::SAME_TRANSACTION_HELP));
         }
         if variant.gate.needs_tokens() && !variant.has_tokens() {
             let (gate, lock) = (variant.gate.word(), &external.lock);

@@ -30,6 +30,7 @@ mod advice;
 mod chosen_preset;
 mod clients;
 mod compat;
+mod cure;
 mod diagnostic;
 mod distribution;
 mod document;
@@ -80,10 +81,12 @@ mod world;
 pub use accept::{ExpectationChange, NewExpectation, accept};
 pub use adjust::Adjustment;
 pub use advice::{
-    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, LeastTolerance, LogSource,
-    RequiredTolerance, TimeSample, parse_advice,
+    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, JobFile, JobLock, JobNumbers,
+    LeastTolerance, LogSource, MarginFloor, RequiredTolerance, TimeSample, is_job_file, parse_advice,
+    parse_job,
 };
 pub use chosen_preset::ChosenPreset;
+pub use cure::Cure;
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use draw::PlanSeries;
 pub use expect::Expectations;
@@ -111,7 +114,7 @@ pub const SCENARIO_FORMAT: u32 = 5;
 #[doc(hidden)]
 pub const STRICT_FORMAT: u32 = 3;
 /// The newest value of the key `format` in an advice file.
-pub const ADVICE_FORMAT: u32 = 1;
+pub const ADVICE_FORMAT: u32 = 2;
 
 /// The locks, workloads, presets and properties that a scenario file may name.
 #[derive(Clone, Default)]

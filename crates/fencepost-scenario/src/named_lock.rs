@@ -1,8 +1,7 @@
 //! Turns the name of a lock into a variant, and a variant into the keys of a file.
 
-use crate::adjust::Adjustment;
 use crate::preset::converted;
-use crate::{ChosenPreset, Variant, Vocabulary};
+use crate::{ChosenPreset, Cure, Variant, Vocabulary};
 use fencepost_model::{Gate, SettingSpec, SettingValue, Settings};
 
 /// The end of the name of a lock whose resource checks fencing tokens.
@@ -10,16 +9,16 @@ use fencepost_model::{Gate, SettingSpec, SettingValue, Settings};
 pub const FENCED: &str = "-fenced";
 
 impl Vocabulary {
-    /// The lock, real system or preset of this name with its defaults, or `NAME-fenced` for one of them that has tokens.
+    /// The lock, real system or preset of this name with its defaults, or one of them with a cure, such as `raft-fenced`.
     #[doc(hidden)]
     pub fn variant_named(&self, name: &str) -> Option<Variant> {
         if let Some(lock) = self.system(name) {
             return Some(self.plain_variant(name, lock));
         }
         let Some(preset) = self.preset(name) else {
-            return self
-                .variant_named(name.strip_suffix(FENCED).filter(|it| !it.ends_with(FENCED))?)?
-                .fenced(self);
+            let (plain, cure) = Cure::split(name);
+            let cure = cure.filter(|_| Cure::split(plain).1.is_none())?;
+            return cure.applied_to(&self.variant_named(plain)?, self);
         };
         let specs: Vec<SettingSpec> = preset.options.iter().map(|option| option.spec).collect();
         let chosen =
@@ -33,8 +32,7 @@ impl Vocabulary {
 impl Variant {
     /// The same lock with a resource that checks its tokens; `None` if it can have none, or has a gate already.
     pub fn fenced(&self, vocabulary: &Vocabulary) -> Option<Variant> {
-        let with_tokens = self.adjusted(Adjustment::Tokens, vocabulary).filter(|it| it.gate == Gate::None)?;
-        Some(Variant { name: format!("{}{FENCED}", self.name), gate: Gate::Token, ..with_tokens })
+        Cure::Fence.applied_to(self, vocabulary).filter(|_| self.gate == Gate::None)
     }
 
     /// The table `[variant.NAME]` that gives this variant, without a workload.
@@ -43,7 +41,8 @@ impl Variant {
         format!("\n[variant.{name}]\n{}\n", self.keys(vocabulary).join("\n"))
     }
 
-    pub(crate) fn keys(&self, vocabulary: &Vocabulary) -> Vec<String> {
+    /// The lines of that table.
+    pub fn keys(&self, vocabulary: &Vocabulary) -> Vec<String> {
         let Variant { name, descriptor, defects, gate, commit, provider, .. } = self;
         let entry = |(name, value): (&str, &SettingValue)| {
             format!("{} = {}", toml_edit::Key::new(name), value.to_toml())

@@ -24,7 +24,12 @@ pub fn schema(vocabulary: &Vocabulary) -> Value {
 }
 
 pub fn advice_schema(vocabulary: &Vocabulary) -> Value {
-    document("A fencepost advice file", ADVICE_TABLES, &ADVICE, vocabulary)
+    let mut schema = document("A fencepost advice file", ADVICE_TABLES, &ADVICE, vocabulary);
+    schema["anyOf"] = json!([{ "required": ["lock"] }, { "required": ["variant"] }]);
+    let from_application = json!({ "type": "object", "required": ["from", "key"] });
+    let time = &mut schema["definitions"]["time"];
+    *time = json!({ "anyOf": [time.take(), from_application] });
+    schema
 }
 
 /// Builds the schema of a file with these tables; `top` is the table of its top-level keys.
@@ -151,7 +156,7 @@ fn ppm(min: i64, max: i64) -> Value {
 /// The schema of an entry in the `[floor]` table of an advice file: the amount of a hazard that the lock must
 /// tolerate.
 fn least(measure: HazardUnit) -> Value {
-    let hold = json!({ "type": "string", "enum": ["hold"] });
+    let hold = json!({ "type": "string", "enum": ["hold", "safe"] });
     match measure {
         HazardUnit::Time => json!({ "anyOf": [hold, reference("time")] }),
         HazardUnit::Ppm => json!({ "anyOf": [hold, ppm(0, MAX_PPM)] }),

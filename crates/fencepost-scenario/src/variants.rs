@@ -1,5 +1,6 @@
 //! Reads variants: locks with their settings, defects and gate, checked against their descriptors.
 
+use crate::cure::SAME_TRANSACTION_HELP;
 use crate::keys;
 use crate::preset;
 use crate::read;
@@ -270,6 +271,16 @@ fn gates_and_commit(
     if let Some(word) = section.word("commit", errors) {
         variant.commit =
             word.one_of(Commit::ALL, "unknown-commit", "the choices are", errors).unwrap_or_default();
+    }
+    if has_valid_settings && variant.gate == Gate::SameTransaction && !variant.can_share_transaction() {
+        let message = format!("`{}` cannot write in the lock's own transaction here", variant.name);
+        errors.add(
+            "gate-needs-session",
+            section.key_span("gate"),
+            message,
+            "not modelled",
+            SAME_TRANSACTION_HELP,
+        );
     }
 }
 

@@ -54,7 +54,7 @@ mod world;
 
 pub use branches::{Branch, run_branches};
 pub use buffers::RunBuffers;
-pub use client::{DedicatedConnection, SimEnv, SimTask};
+pub use client::{DedicatedConnection, SimEnv, SimTask, label_of};
 pub use connection_id::ConnectionId;
 pub use described::{WithDescriptor, WithProjection};
 pub use exchange::{MessageLabel, ReplyTo};

@@ -3,7 +3,7 @@
 use crate::{PlanMonitor, Refused};
 use fencepost_lock::Workload;
 use fencepost_model::{Descriptor, Preset, WorkloadSpec, compat, property_name};
-use fencepost_scenario::{FENCED, LockList, Scenario, Vocabulary};
+use fencepost_scenario::{Cure, LockList, Scenario, Vocabulary};
 use fencepost_sim::{SimEnv, SimSystem};
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
@@ -234,13 +234,19 @@ impl Catalogue {
     /// The error for a name that is no lock, real system or preset, with or without `-fenced`.
     pub(crate) fn unknown_lock(&self, noun: &'static str, name: &str) -> Refused {
         let names = self.systems.iter().map(|it| it.name).chain(self.presets.iter().map(|it| it.name));
-        match name.strip_suffix(FENCED).filter(|it| self.system(it).is_some() || self.is_preset(it)) {
-            Some(lock) => Refused::bad(
-                format!("`{lock}` has no fencing tokens, so there is no `{name}`"),
-                format!("write `{lock}`"),
-            ),
-            None => Refused::no_such(noun, name, names, "`fencepost list locks` shows what there is"),
-        }
+        let (lock, cure) = Cure::split(name);
+        let lack = match cure.filter(|_| self.system(lock).is_some() || self.is_preset(lock)) {
+            Some(Cure::Fence) => "has no fencing tokens",
+            Some(Cure::SameTransaction) => "does not belong to a database session",
+            Some(Cure::VersionCheck) => "has no use for a version check",
+            None => {
+                let help =
+                    "`fencepost list locks` shows what there is, and `fencepost list presets` the libraries";
+                return Refused::no_such(noun, name, names, help);
+            }
+        };
+        let help = format!("write `{lock}`; `fencepost compare {lock}` shows what protects its data");
+        Refused::bad(format!("`{lock}` {lack}, so there is no `{name}`"), help)
     }
 
     pub fn presets(&self) -> &[Preset] {

@@ -12,6 +12,7 @@ mod cause;
 mod coverage;
 mod finding_name;
 mod finished_run;
+mod hung_holder;
 mod lapse;
 mod limit_cause;
 mod limits;

@@ -32,6 +32,9 @@ impl Verifier<'_> {
         let mut all = Vec::from_iter(
             examples.map(|(cause, (_, example))| self.limit(*cause, example, tally.steps, stop)),
         );
+        if tally.examples.is_empty() && !tally.is_final && !stop.is_raised() {
+            all.extend(self.hung_holder());
+        }
         // Only a short run has a scenario file.
         let worst = all.iter_mut().filter(|it| it.text.is_some()).min_by_key(|it| harm_rank(it.property));
         if let Some(Limit { plan, story, .. }) = worst.filter(|_| !stop.is_raised()) {

@@ -5,7 +5,8 @@ use crate::coverage::Coverage;
 use crate::finding_name::is_covered;
 use crate::limit_cause::{ExampleRank, LimitCause};
 use fencepost_explore::ViolationSignature;
-use fencepost_model::{Plan, Roster, UnclearReason, Violation};
+use fencepost_model::property_name::is_operation_property;
+use fencepost_model::{Assumption, Plan, Roster, UnclearReason, Violation};
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -46,6 +47,15 @@ pub(crate) struct Example {
 impl Tally {
     pub fn broken_count(&self) -> usize {
         self.examples.len()
+    }
+
+    /// Whether a second holder has damaged the stored data. A holder's own write that arrives twice is not about the lock.
+    pub fn has_damage(&self) -> bool {
+        let own_duplicate = LimitCause::Exceeded(Assumption::NoLossOrDuplicate);
+        let limits = self.limits.iter().filter(|(cause, _)| **cause != own_duplicate);
+        let mut broken =
+            limits.map(|(_, (_, example))| &example.signature.property).chain(self.examples.keys());
+        broken.any(|property| is_operation_property(property))
     }
 
     /// The findings about a real system: the name, the property, the violation and its participants.

@@ -34,7 +34,7 @@ const OTHERS: [(&str, &[&str]); 2] = [
 
 /// The options that `-h` shows for commands with many. `--help` shows all.
 const SHORT_HELP: [(&str, &str); 6] = [
-    ("compare", "lease work renew servers latency with format html out jobs"),
+    ("compare", "lease work renew servers latency against accept format html out jobs"),
     ("run", "grid ask html seeds lock scenario jobs format against out quiet verbose"),
     ("verify", "lease work renew servers latency for effort first format junit html out jobs"),
     ("explore", "lock strategy deviations kinds for runs first jobs format"),

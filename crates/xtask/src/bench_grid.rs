@@ -1,4 +1,4 @@
-//! `cargo xtask bench --only grid` measures the grid with its margins, `compare` and `margin`, in the program as it is installed.
+//! `cargo xtask bench --only grid` measures the grid with its margins, `compare`, its guard and `margin`, in the program as it is installed.
 
 use std::io;
 use std::path::{Path, PathBuf};
@@ -11,10 +11,14 @@ use crate::process::{self, BuildRuntime};
 const MAX_MEGABYTES: u64 = 200;
 
 /// Each command with its limit in seconds. The first is the baseline: the random runs of the grid alone.
-const CASES: [(&str, f64); 8] = [
+const CASES: [(&str, f64); 11] = [
     ("run four-locks", 20.0),
     ("run four-locks --grid", 20.0),
     ("compare redis redlock quorum raft --lease 30s --work 20s", 15.0),
+    ("compare redisson --work 20s --out job", 10.0),
+    // A guard in CI makes both of these runs.
+    ("compare job/lock.toml --out before", 5.0),
+    ("compare job/lock.toml --against before", 5.0),
     ("margin pause/redis --axis pause.hold", 3.0),
     ("margin pause/redis-failover --axis pause.hold", 3.0),
     ("margin pause/redlock --axis pause.hold", 3.0),

@@ -16,6 +16,9 @@ const REPORTS: [(&str, &str); 5] = [
     ("known-bugs", "Known bugs"),
     ("new-bugs", "New bugs"),
 ];
+/// The further pages of the gallery.
+const GALLERY: [(&str, &str); 2] =
+    [("comparison.html", "Simulated libraries"), ("systems.html", "Real systems")];
 const START: &str = "<nav id=\"reports\"";
 const END: &str = "</nav>";
 const STYLE: &str = "#reports{display:flex;flex-wrap:wrap;justify-content:center;gap:0 1.2rem;margin:0;padding:.4rem 1rem;\
@@ -26,6 +29,12 @@ const STYLE: &str = "#reports{display:flex;flex-wrap:wrap;justify-content:center
 
 /// Returns a page of this report with the navigation at the start of its body. An earlier one is replaced.
 pub fn with_navigation(page: &str, report: &str) -> io::Result<String> {
+    with_links(page, report, Path::new("index.html"))
+}
+
+/// Like [`with_navigation`], for the page in the file `path`.
+fn with_links(page: &str, report: &str, path: &Path) -> io::Result<String> {
+    let is_further = report == "gallery" && GALLERY.iter().any(|(file, _)| path.ends_with(file));
     let (head, body) =
         page.split_once("<body>").ok_or_else(|| io::Error::other("the page has no `<body>`"))?;
     let body = body.strip_prefix(START).and_then(|rest| rest.split_once(END)).map_or(body, |(_, rest)| rest);
@@ -33,11 +42,9 @@ pub fn with_navigation(page: &str, report: &str) -> io::Result<String> {
         nav #reports aria-label="The reports of fencepost" {
             style { (PreEscaped(STYLE)) }
             @for (folder, name) in REPORTS {
-                a href={ "../" (folder) "/index.html" } aria-current=[(folder == report).then_some("true")] { (name) }
+                a href={ "../" (folder) "/index.html" } aria-current=[(folder == report && !is_further).then_some("true")] { (name) }
                 @if (folder, report) == ("gallery", "gallery") {
-                    a href="comparison.html" { "All simulated locks" }
-                    a href="workloads.html" { "Workloads" }
-                    a href="systems.html" { "Real systems" }
+                    @for (file, name) in GALLERY { a href=(file) aria-current=[path.ends_with(file).then_some("true")] { (name) } }
                 }
             }
         }
@@ -48,7 +55,7 @@ pub fn with_navigation(page: &str, report: &str) -> io::Result<String> {
 /// Adds the navigation to every page of a report, such as `libraries`.
 pub fn add_navigation(root: &Path, report: &str) -> io::Result<()> {
     for path in pages_of(root, report)? {
-        fs::write(&path, with_navigation(&fs::read_to_string(&path)?, report)?)?;
+        fs::write(&path, with_links(&fs::read_to_string(&path)?, report, &path)?)?;
     }
     Ok(())
 }
@@ -89,7 +96,7 @@ mod tests {
             assert!(!pages.is_empty(), "{report}");
             for path in pages {
                 let page = fs::read_to_string(&path).expect("the page can be read");
-                let is_current = with_navigation(&page, report).is_ok_and(|it| it == page);
+                let is_current = with_links(&page, report, &path).is_ok_and(|it| it == page);
                 assert!(is_current, "{}: `SNAPSHOTS=overwrite` renews its navigation", path.display());
                 assert_eq!(dead_links(&path, &page), [""; 0], "{}", path.display());
             }

@@ -114,7 +114,7 @@ pub fn locks(program: &Path) -> io::Result<Vec<String>> {
 }
 
 /// The names that `fencepost list` prints for this topic.
-fn listed(program: &Path, topic: &str) -> io::Result<Vec<String>> {
+pub fn listed(program: &Path, topic: &str) -> io::Result<Vec<String>> {
     let output = Command::new(program).args(["list", topic]).output()?;
     let text = String::from_utf8_lossy(&output.stdout);
     let rows = text.lines().filter_map(|line| line.strip_prefix("  ")?.split_once("  "));

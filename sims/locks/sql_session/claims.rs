@@ -3,7 +3,7 @@
 use super::settings::Setup;
 use crate::shared::owner_claims::{StopsInTime, always, claim, never, owner_claims};
 use fencepost_model::property_name::*;
-use fencepost_model::{Assumption, Claim, ClaimContext};
+use fencepost_model::{Assumption, Claim, ClaimContext, Gate};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let setup = Setup::of(context.settings);
@@ -25,5 +25,10 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims.extend([OWNERSHIP, TRUTHFUL, PROGRESS].map(always));
     claims.extend(setup.client.uses_one_connection().then(|| always(REENTRANT)));
     claims.extend(owner_claims(&[way], context));
+    if context.gate == Gate::SameTransaction && !setup.server.has_standby() {
+        // A statement fails once its session has ended, and the lock lasts as long as the session.
+        claims.retain(|claim| !is_operation_property(claim.property));
+        claims.extend([EXCLUSIVE_EFFECT, NO_LOST_UPDATE].map(always));
+    }
     claims
 }

@@ -13,7 +13,7 @@ const DEFECTS: (&[DefectSpec], &[DefectSpec]) =
 pub(super) const ADVISORY: Descriptor = Descriptor {
     name: "postgres-advisory",
     about: "an advisory lock of PostgreSQL, held until it is unlocked, or its transaction or session ends",
-    not_modelled: "work on the lock's own connection, the size of a pool, a second failover",
+    not_modelled: "a rollback of the protected data, the size of a pool, a second failover",
     libraries: |_| &["PALs for Python", "`with_advisory_lock` for Ruby", "`advisory-lock` for Node"],
     features: |settings| Features {
         extend: true,

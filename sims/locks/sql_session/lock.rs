@@ -9,9 +9,10 @@ use crate::stores::sql::{
     LockScope, NamedLock, RowStatement, RowValues, SqlAnswer, SqlConnection, SqlDriver, Statement,
 };
 use fencepost_lock::{
-    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply,
+    AcquireRequest, Acquired, DataAccess, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply,
+    ResourceRequest,
 };
-use fencepost_model::{Digest, Mode, Mono, Refusal, Span};
+use fencepost_model::{Digest, Gate, Mode, Mono, Refusal, Site, Span};
 use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
@@ -26,6 +27,7 @@ pub(super) struct SessionLock {
     kind: SqlSessionLock,
     driver: Rc<SqlDriver>,
     settings: Rc<SqlSessionSettings>,
+    gate: Gate,
 }
 
 pub(super) struct SessionProof {
@@ -42,14 +44,19 @@ pub(super) struct SessionProof {
 }
 
 impl SessionLock {
-    pub fn new(kind: SqlSessionLock, driver: SqlDriver, mut settings: SqlSessionSettings) -> SessionLock {
+    pub fn new(
+        kind: SqlSessionLock,
+        driver: SqlDriver,
+        mut settings: SqlSessionSettings,
+        gate: Gate,
+    ) -> SessionLock {
         if settings.has(SqlSessionDefect::PoolerAdvisory) {
             settings.scope = LockScope::Session;
         }
         if settings.has(SqlSessionDefect::SessionLostUnnoticed) {
             settings.renew = None;
         }
-        SessionLock { kind, driver: Rc::new(driver), settings: Rc::new(settings) }
+        SessionLock { kind, driver: Rc::new(driver), settings: Rc::new(settings), gate }
     }
 
     fn named(&self, AcquireRequest { name, mode, .. }: &AcquireRequest) -> NamedLock {
@@ -209,6 +216,19 @@ impl Lock for SessionLock {
             DONE => Extended::Until(None),
             _ => Extended::Unknown,
         }
+    }
+
+    fn access_data(
+        &self,
+        proof: &SessionProof,
+        request: ResourceRequest,
+        deadline: Mono,
+    ) -> Option<DataAccess> {
+        if self.gate != Gate::SameTransaction || request.operation.site() != Site::Resource {
+            return None;
+        }
+        let (driver, on) = (self.driver.clone(), proof.connection.clone());
+        Some(Box::pin(async move { driver.access_data(&on, request, deadline).await }))
     }
 
     async fn enter(&self, proof: &SessionProof) -> ReentryResult {

@@ -49,5 +49,6 @@ fn lock(kind: SqlSessionLock, client: ClientContext) -> Rc<dyn AnyLock> {
     let variant = &client.plan.variant;
     let defects = defects::SqlSessionDefect::switches(&variant.defects);
     let settings = Setup::of(&variant.settings).client.with(defects);
-    ErasedLock::boxed(lock::SessionLock::new(kind, SqlDriver::new(client), settings))
+    let gate = variant.gate;
+    ErasedLock::boxed(lock::SessionLock::new(kind, SqlDriver::new(client), settings, gate))
 }

@@ -3,9 +3,9 @@
 use super::server::{Request, Response};
 use super::{SqlAnswer, SqlError, Statement};
 use crate::stores::Purpose;
-use fencepost_lock::{Env, Notify, Reply, timeout};
+use fencepost_lock::{Env, Notify, Reply, ResourceReply, ResourceRequest, timeout};
 use fencepost_model::{Mono, ProcessId, Span};
-use fencepost_sim::{ClientContext, DedicatedConnection, SimEnv};
+use fencepost_sim::{ClientContext, DedicatedConnection, MessageLabel, SimEnv, label_of};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
@@ -79,6 +79,32 @@ impl SqlDriver {
         wait: Span,
         until: Mono,
     ) -> Reply<SqlAnswer> {
+        self.send(on, purpose.label(), Request { client: None, statement, wait, access: None }, until).await
+    }
+
+    /// Reads or writes the protected data in the session of `on`.
+    pub async fn access_data(
+        &self,
+        on: &SqlConnection,
+        access: ResourceRequest,
+        until: Mono,
+    ) -> Reply<ResourceReply> {
+        let request =
+            Request { client: None, statement: Statement::Ping, wait: Span::ZERO, access: Some(access) };
+        match self.send(on, label_of(access.operation), request, until).await {
+            Reply::Done(SqlAnswer::Data(reply)) => Reply::Done(reply),
+            Reply::Unknown => Reply::Unknown,
+            _ => Reply::Refused,
+        }
+    }
+
+    async fn send(
+        &self,
+        on: &SqlConnection,
+        label: MessageLabel,
+        request: Request,
+        until: Mono,
+    ) -> Reply<SqlAnswer> {
         while on.is_busy.replace(true) {
             if timeout(&self.env, until, on.done.notified()).await.is_none() {
                 return Reply::Refused;
@@ -90,8 +116,8 @@ impl SqlDriver {
         if on.is_broken.replace(true) {
             return Reply::Refused;
         }
-        let request = Request { client: on.client.get(), statement, wait };
-        let reply: Reply<Response> = on.stream.request(purpose.label(), request, until).await;
+        let request = Request { client: on.client.get(), ..request };
+        let reply: Reply<Response> = on.stream.request(label, request, until).await;
         match reply {
             Reply::Done((answer, Some(client))) => {
                 on.client.set(Some(client));

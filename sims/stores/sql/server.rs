@@ -4,7 +4,8 @@
 use super::log::{HEARTBEATS, LoggedCommit, Role, WriteAheadLog};
 use super::pooler::Pooler;
 use super::{SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRow, SqlSessionId, SqlSettings, Statement};
-use fencepost_model::{EndReason, Mono, Plan, ProcessId, RowChange, Span, StoreValue};
+use fencepost_lock::{Resource, ResourceRequest};
+use fencepost_model::{EndReason, Gate, Mono, Plan, ProcessId, RowChange, Span, StoreValue};
 use fencepost_sim::{ConnectionId, DeathCause, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::sync::Arc;
@@ -22,6 +23,8 @@ pub(super) struct Request {
     pub client: Option<usize>,
     pub statement: Statement,
     pub wait: Span,
+    /// A read or a write of the protected data, which takes effect if the statement succeeds.
+    pub access: Option<ResourceRequest>,
 }
 
 /// A statement's answer, and the client id to send with the next statement; `None` if the server has refused
@@ -34,6 +37,7 @@ struct LastRequest {
     client: usize,
     /// The time of the session's next timer; `None` if it has none.
     timer: Option<Mono>,
+    access: Option<ResourceRequest>,
 }
 
 /// A simulated SQL server, either the primary or its standby.
@@ -48,6 +52,8 @@ pub(crate) struct SqlServer {
     /// Each session's last request, indexed by session id.
     requests: Vec<LastRequest>,
     locks_granted: u64,
+    /// The protected data, for the gate `same-transaction`. Any session can write it, with or without the lock.
+    data: Resource,
 }
 
 impl SqlServer {
@@ -57,7 +63,8 @@ impl SqlServer {
         let peer = plan.machines.iter().position(|machine| machine.role == other);
         let log = WriteAheadLog::new(role, settings.replication, peer.map(|place| ProcessId(place as u32)));
         let (engine, pooler) = (SqlEngine::new(settings.rules()), Pooler::default());
-        Box::new(SqlServer { settings, engine, pooler, log, requests: Vec::new(), locks_granted: 0 })
+        let data = Resource::new(Gate::None, plan.workload.locks.len());
+        Box::new(SqlServer { settings, engine, pooler, log, requests: Vec::new(), locks_granted: 0, data })
     }
 
     /// Applies the commits that have become durable, and handles the engine's pending replies, lock changes
@@ -79,11 +86,17 @@ impl SqlServer {
     }
 
     fn handle_effect(&mut self, world: &mut ServerContext<'_>, session: SqlSessionId, effect: SessionEffect) {
-        let LastRequest { from, client, .. } = &self.requests[session];
+        let LastRequest { from, client, access, .. } = &self.requests[session];
         match effect {
             SessionEffect::Answered(answer) => {
-                match answer {
-                    SqlAnswer::Failed(_) => world.reply_without_effect(from, (answer, Some(*client))),
+                match (answer, access) {
+                    (SqlAnswer::Failed(_), _) => world.reply_without_effect(from, (answer, Some(*client))),
+                    (_, Some(access)) => {
+                        world.on_behalf_of(from);
+                        let result = self.data.write(*access);
+                        world.report_access(*access, result);
+                        world.reply_without_effect(from, (SqlAnswer::Data(result.reply), Some(*client)));
+                    }
                     _ => world.reply(from, (answer, Some(*client))),
                 }
                 if !self.engine.is_in_transaction(session) {
@@ -188,7 +201,7 @@ impl Server for SqlServer {
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let Request { client, statement, wait } = *body.downcast().expect("clients use the driver");
+        let Request { client, statement, wait, access } = *body.downcast().expect("clients use the driver");
         let refusal = |error| -> Response { (SqlAnswer::Failed(error), None) };
         let Some(connection) = from.connection().filter(|_| self.log.accepts_clients()) else {
             return world.reply_without_effect(&from, refusal(SqlError::NotPrimary));
@@ -204,8 +217,8 @@ impl Server for SqlServer {
             return world.reply_without_effect(&from, refusal(SqlError::SessionEnded));
         };
         match self.requests.get_mut(session) {
-            Some(last) => (last.from, last.client) = (from, client),
-            None => self.requests.push(LastRequest { from, client, timer: None }),
+            Some(last) => *last = LastRequest { from, client, timer: last.timer, access },
+            None => self.requests.push(LastRequest { from, client, timer: None, access }),
         }
         self.engine.execute(session, statement, wait);
         self.process_effects(world);

@@ -1,5 +1,6 @@
 //! The statements that the server understands, and its answers.
 
+use fencepost_lock::ResourceReply;
 use fencepost_model::{Mode, Span, Wall};
 use std::sync::Arc;
 
@@ -104,6 +105,8 @@ pub enum SqlAnswer {
     /// The row that was read, written or deleted.
     Row(SqlRow),
     Failed(SqlError),
+    /// The result of reading or writing the data that the lock protects.
+    Data(ResourceReply),
 }
 
 /// The reason why a statement had no effect.

@@ -2,7 +2,7 @@
 
 use super::options::{SuggestedChange, is_server_option, options, time_options};
 use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Span, VERSION};
-use fencepost_scenario::Advice;
+use fencepost_scenario::{Advice, Cure, Variant};
 
 /// Changes that are made together.
 pub(super) type Candidate = Vec<SuggestedChange>;
@@ -184,6 +184,16 @@ fn switches(advice: &Advice, of_server: bool) -> Vec<SuggestedChange> {
     all
 }
 
+/// The gates of the cures that fit the lock, and a key for each job. Among the hazards is a lost reply, after which a
+/// write is sent twice. So the fence also numbers its writes.
+pub(crate) fn curing_gates(variant: &Variant) -> impl Iterator<Item = Gate> {
+    let gate = |cure: Cure| if cure == Cure::Fence { Gate::TokenSeq } else { cure.gate() };
+    let unguarded = Variant { gate: Gate::None, ..variant.clone() };
+    let gates =
+        Cure::ALL.into_iter().filter(move |cure| cure.fits(&unguarded)).map(gate).chain([Gate::OncePerKey]);
+    gates.filter(|gate| *gate != variant.gate && !variant.is_semaphore())
+}
+
 /// The changes to the keys `commit`, `provider` and `gate` that make a program safer.
 fn program(advice: &Advice) -> Vec<SuggestedChange> {
     let variant = &advice.variant;
@@ -194,9 +204,7 @@ fn program(advice: &Advice) -> Vec<SuggestedChange> {
     if let Some(provider) = variant.provider.filter(|gate| *gate != Gate::OncePerKey) {
         all.push(SuggestedChange::of("provider", provider.word(), Gate::OncePerKey.word()));
     }
-    let token = variant.features().tokens.then_some(Gate::TokenSeq);
-    let gates = token.into_iter().chain([Gate::IfVersion, Gate::OncePerKey]);
-    let gates = gates.filter(|gate| *gate != variant.gate && !variant.is_semaphore());
+    let gates = curing_gates(variant);
     all.extend(gates.map(|gate| SuggestedChange::of("gate", variant.gate.word(), gate.word())));
     all
 }

@@ -24,6 +24,7 @@ mod unused;
 
 pub use baseline::BaselineFigures;
 pub(crate) use baseline::lock;
+pub(crate) use candidates::curing_gates;
 pub use fencepost_explore::tolerance::{PlaceSample, amount};
 pub use hazard::environment_key;
 pub(crate) use hazard::harmful_properties;

@@ -1,7 +1,8 @@
 //! Lists the candidate remedies for a lock that fails. Each changes one thing, such as an option or the gate.
 
 use crate::advise::{
-    AdviceResult, DURABLE, Proposal, SuggestedChange, deployment, is_set_to, span_of, with_changes,
+    AdviceResult, DURABLE, Proposal, SuggestedChange, curing_gates, deployment, is_set_to, span_of,
+    with_changes,
 };
 use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Settings, Span};
 use fencepost_scenario::{Advice, Variant};
@@ -45,6 +46,7 @@ impl RemedyChange {
     pub(super) fn settles_deployment(&self, advice: &Advice) -> bool {
         match self {
             RemedyChange::Lock { .. } | RemedyChange::NoLock(_) | RemedyChange::Replicated(_) => true,
+            RemedyChange::Gate(gate) => gate.checks_versions(),
             RemedyChange::Durable => !deployment(advice).contains(&"replicas"),
             _ => false,
         }
@@ -179,22 +181,18 @@ fn long_enough(advice: &Advice, advised: &AdviceResult) -> Span {
 fn gates(advice: &Advice) -> Vec<(RemedyChange, Advice)> {
     let variant = &advice.variant;
     let mut all = Vec::new();
-    if let Some(settings) = with_tokens(variant).filter(|_| !variant.gate.needs_tokens()) {
-        let gate = Gate::TokenSeq;
-        all.push((
-            RemedyChange::Gate(gate),
-            advice.with_variant(Variant { settings, gate, ..variant.clone() }),
-        ));
+    let settings = with_tokens(variant).unwrap_or_else(|| variant.settings.clone());
+    let with_tokens = Variant { settings, ..variant.clone() };
+    for gate in
+        curing_gates(&with_tokens).filter(|gate| !(gate.needs_tokens() && variant.gate.needs_tokens()))
+    {
+        let lock = if gate.needs_tokens() { &with_tokens } else { variant };
+        all.push((RemedyChange::Gate(gate), advice.with_variant(Variant { gate, ..lock.clone() })));
     }
-    let others = WITHOUT_TOKENS.into_iter().filter(|gate| *gate != variant.gate);
     if variant.provider.is_some_and(|gate| gate != Gate::OncePerKey) {
         let provider = Some(Gate::OncePerKey);
         all.push((RemedyChange::Provider, advice.with_variant(Variant { provider, ..variant.clone() })));
     }
-    all.extend(
-        others
-            .map(|gate| (RemedyChange::Gate(gate), advice.with_variant(Variant { gate, ..variant.clone() }))),
-    );
     all
 }
 

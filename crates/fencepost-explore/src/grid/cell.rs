@@ -2,12 +2,12 @@
 
 use super::{Harm, Story, severity};
 use fencepost_model::property_name::{
-    CAPACITY, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, FENCING, OPERATION_PROPERTIES,
+    CAPACITY, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, FENCING, OPERATION_PROPERTIES, PROGRESS,
 };
 use fencepost_model::{Span, Standing};
 use fencepost_sweep::store::{StoredJob, StoredMargin, StoredRow, StoredRun, StoredViolation};
 use fencepost_sweep::{ConditionResult, StandingKind};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
 /// The results of one lock in one scenario.
@@ -35,10 +35,37 @@ pub struct Cell {
     pub margins: Vec<(StoredMargin, String)>,
     /// The longest outage in the random runs, and its seed; `None` if they have not measured it.
     pub longest_outage: Option<(Span, u64)>,
+    /// The longest outage in the random runs and the search; `None` if they have not measured it.
+    pub outage: Option<Outage>,
     /// The kinds of faults that have no target in this lock, although others struck.
     pub spared: Vec<String>,
     /// `None` if the stored run is too old to have it.
     pub job: Option<StoredJob>,
+}
+
+/// A time in which a healthy client asked for the lock, and nobody got it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Outage {
+    Lasts(Span),
+    /// A lock without a lease was still stuck when the run ended, long after its faults.
+    Endless,
+}
+
+/// Rounded, and in hours if need be: `93 ms`, `31 s`, `2 h 11 min`.
+impl std::fmt::Display for Outage {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        let Outage::Lasts(length) = self else { return f.write_str("endless") };
+        let millis = length.as_millis();
+        let [tenths, seconds, minutes] = [100, 1_000, 60_000].map(|unit| (millis + unit / 2) / unit);
+        match millis {
+            ..1_000 => write!(f, "{millis} ms"),
+            _ if tenths < 100 => write!(f, "{}.{} s", tenths / 10, tenths % 10),
+            _ if seconds < 300 => write!(f, "{seconds} s"),
+            _ if minutes < 60 => write!(f, "{minutes} min"),
+            _ => write!(f, "{} h {} min", minutes / 60, minutes % 60),
+        }
+    }
 }
 
 /// One harm in a cell, with its shortest story.
@@ -143,6 +170,7 @@ impl Cell {
             searched: row.search.as_ref().map(|search| search.runs),
             failures: Harm::all().filter_map(failure).collect(),
             doubt: doubt(row, is_repeatable),
+            outage: outage(row, &harms),
             not_offered: optional.iter().filter(|(_, names)| lacks(names)).map(|(harm, _)| *harm).collect(),
             sized: harms.sized,
             margin,
@@ -181,6 +209,17 @@ impl Cell {
     pub fn rules_out(&self, harm: Harm) -> bool {
         self.doubt.is_none() && self.failure(harm).is_none() && !self.not_offered.contains(&harm)
     }
+}
+
+fn outage(row: &StoredRow, harms: &RunHarms) -> Option<Outage> {
+    let mut found = row.search.iter().flat_map(|search| &search.found);
+    let is_stuck =
+        row.property(PROGRESS).is_some_and(|it| it.broken > 0) || found.any(|it| it.property == PROGRESS);
+    if is_stuck && row.head.job.is_some_and(|job| job.lease.is_none()) {
+        return Some(Outage::Endless);
+    }
+    let in_search = row.search.as_ref().and_then(|search| search.longest_outage);
+    in_search.max(harms.longest_outage.map(|(length, _)| length)).map(Outage::Lasts)
 }
 
 /// The failure of this kind, with the search's story if there is one, and else with that of a random run.

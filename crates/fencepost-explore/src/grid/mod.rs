@@ -5,13 +5,16 @@
 //! Every report takes its figures about failures from there.
 
 mod cell;
+mod family;
 mod margin;
 mod rows;
 mod search;
 mod table;
 
-pub use cell::{Cell, CellVerdict, Doubt, Failure, RunHarms, SizedRun};
+pub use cell::{Cell, CellVerdict, Doubt, Failure, Outage, RunHarms, SizedRun};
+pub use family::{FaultFamily, weakest};
 pub use fencepost_sweep::{Harm, Story, severity};
 pub(crate) use rows::story_plan;
-pub use rows::{GridSearchOptions, search_rows};
+pub use rows::{GridSearchOptions, WorstRuns, search_rows};
+pub(crate) use search::RowSearch;
 pub use table::{Column, Grid, GridLock, GridTable, LockTotal};

@@ -4,8 +4,8 @@ use super::search::{HarmLimit, RowSearch};
 use super::{Harm, Story};
 use crate::search::{FoundViolation, SearchTarget};
 use crate::tolerance::{SEEDS, Search, TwinRuns, are_twins};
-use fencepost_model::Plan;
 use fencepost_model::partition::row_digest;
+use fencepost_model::{Plan, Span};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use fencepost_sweep::store::{Store, StoredMargin, StoredRow, StoredRun, StoredSearch, StoredSweep};
@@ -37,6 +37,7 @@ impl GridSearchOptions<'_> {
 
 /// Searches every selected variant, and writes the results and their stories to `store`, if there is one.
 /// `on_progress` gets the numbers of finished searches and of all. A search that `stop` interrupts is not stored.
+/// Returns the worst runs of the stored rows, by their numbers.
 pub fn search_rows(
     catalogue: &Catalogue,
     selection: &Selection,
@@ -44,7 +45,7 @@ pub fn search_rows(
     stop: &StopFlag,
     store: Option<&Store>,
     on_progress: &(dyn Fn(u64, u64) + Sync),
-) -> Result<(), Refused> {
+) -> Result<BTreeMap<usize, WorstRuns>, Refused> {
     let all = selection.scenarios.iter().flat_map(|chosen| chosen.variants().map(move |it| (chosen, it)));
     let is_wanted = |(row, (chosen, variant)): &(usize, (&SelectedScenario, &Variant))| {
         let name = row_digest(&chosen.scenario.id, &variant.name);
@@ -77,7 +78,11 @@ pub fn search_rows(
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
         let store_in = |store| stored(catalogue, (&search, &limits), &target, &chosen.called, store);
         let stored = store.filter(|_| is_whole).map(store_in).transpose()?;
-        Ok::<_, Refused>((stored.map(|it| (*row, it)), search.search.into_twin_runs()))
+        let worst = WorstRuns {
+            damage: limits.iter().find(|it| it.harm == Harm::Data).map(|it| it.found.plan.clone()),
+            outage: search.longest_outage.clone(),
+        };
+        Ok::<_, Refused>((stored.map(|it| (*row, (it, worst))), search.search.into_twin_runs()))
     };
     let pairs = each_in_parallel(&with_twins(&rows), threads, |(row, plain_twin)| {
         let (first, runs) = search_row(row, TwinRuns::default(), plain_twin.is_some())?;
@@ -85,9 +90,18 @@ pub fn search_rows(
         Ok([first, second.and_then(|(stored, _)| stored)])
     });
     let pairs: Vec<_> = pairs.into_iter().collect::<Result<_, Refused>>()?;
-    let by_row: BTreeMap<usize, StoredSearch> = pairs.into_iter().flatten().flatten().collect();
-    let searches = by_row.into_values().collect();
-    store.map_or(Ok(()), |store| store.store_searches(searches))
+    let by_row = BTreeMap::from_iter(pairs.into_iter().flatten().flatten());
+    let (searches, worst) = by_row.into_iter().map(|(row, (search, worst))| (search, (row, worst))).unzip();
+    store.map(|store| store.store_searches(searches)).transpose()?;
+    Ok(worst)
+}
+
+/// The runs of a search on which a changed setting is tried first.
+pub struct WorstRuns {
+    /// The run that damages the data just beyond the margin.
+    pub damage: Option<Arc<Plan>>,
+    /// The longest outage, and its run.
+    pub outage: Option<(Span, Arc<Plan>)>,
 }
 
 /// A scenario variant with its number in the selection.
@@ -185,6 +199,7 @@ fn stored(
     (stored.scenario, stored.variant) = (target.scenario.id.clone(), target.variant.name.clone());
     (stored.runs, stored.unclear) = (search.findings.runs, search.doubt.clone());
     stored.found = found.iter().map(|it| store.violation(it.property, &it.violation, &it.roster)).collect();
+    stored.longest_outage = search.longest_outage.as_ref().map(|(length, _)| *length);
     stored.margins = limits.iter().filter_map(|limit| limit.margin.clone()).collect();
     stored.margin = smallest(limits).and_then(|limit| limit.margin.clone());
     Ok(stored)

@@ -4,22 +4,23 @@ use super::margin::stored_margin;
 use super::{Harm, severity};
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
 use crate::tolerance::{Answer, Limit, Precision, Question, Search, Sizes, broken_in, remove_clients};
-use fencepost_model::Plan;
+use fencepost_model::{Plan, Span};
 use fencepost_sweep::store::StoredMargin;
 use fencepost_sweep::{Crash, StandingKind, catch_panic};
 use std::sync::Arc;
 
 /// The result of searching one scenario variant with the sizes that its file gives.
-pub(super) struct RowSearch<'r, 'a> {
+pub(crate) struct RowSearch<'r, 'a> {
     target: &'r SearchTarget<'a>,
     pub search: Search<'a>,
     pub findings: SearchFindings,
     /// The reason why the search cannot vouch for what it did not find; `None` if it can.
     pub doubt: Option<String>,
+    pub longest_outage: Option<(Span, Arc<Plan>)>,
 }
 
 /// The answer for one harm that was done.
-pub(super) struct HarmLimit {
+pub(crate) struct HarmLimit {
     /// `None` if the search cannot vouch for the safe size.
     pub margin: Option<StoredMargin>,
     /// The run that fails just beyond the margin, with only the faults and the clients that it needs.
@@ -34,7 +35,8 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         let mut findings = search.findings().clone();
         findings.runs = search.runs();
         let doubt = search.doubt(&|_| true);
-        let mut row = RowSearch { target, search, findings, doubt };
+        let longest_outage = search.longest_outage();
+        let mut row = RowSearch { target, search, findings, doubt, longest_outage };
         crash.into_iter().for_each(|message| row.note_crash(message));
         row
     }
@@ -62,7 +64,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
     }
 
     /// Asks for the margin of a harm; `None` if it is not done. `seeds` are tried if the search has not found it.
-    fn limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
+    pub fn limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
         if self.findings.has_fatal_run() || self.findings.first_crash.is_some() {
             return None;
         }

@@ -1,15 +1,19 @@
 //! The numbers of a user's job, which `compare` and `verify` take in place of a file.
 
+mod locks;
 mod scenarios;
+mod what_if;
 
-pub use scenarios::{JobScenario, WORK_ALONE};
+pub use locks::{JobRow, named_variants, with_cures};
+pub use scenarios::{HOLDER_PAUSES, JobScenario, WORK_ALONE, job_scenarios};
+pub use what_if::{Tolerated, WhatIf};
 
 use fencepost_check::Rules;
-use fencepost_model::Span;
 use fencepost_model::number_text::counted;
+use fencepost_model::{SettingSpec, SettingValue, Span};
 use fencepost_scenario::{Adjustment, Variant, Vocabulary};
 use fencepost_sweep::selection::named_locks;
-use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
+use fencepost_sweep::{Catalogue, Refused};
 
 /// Each number is `None` unless the user has given it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -24,6 +28,10 @@ pub struct Job {
     pub latency: Option<Span>,
     /// The time after which a holder gives up a write to the data.
     pub write_timeout: Option<Span>,
+    /// Whether a holder checks its deadline before it writes.
+    pub obeys_deadline: bool,
+    /// The size that faults have to reach, even if the lease does not call for it.
+    pub largest_fault: Option<Span>,
 }
 
 /// A value to give to each lock.
@@ -38,42 +46,6 @@ struct Request {
 }
 
 impl Job {
-    /// Finds the named locks, and gives them these numbers. A lock that is named by itself is followed by its fenced twin.
-    /// Also returns the notes of [`apply_to`](Job::apply_to).
-    pub fn locks(
-        &self,
-        catalogue: &Catalogue,
-        index: &ScenarioIndex,
-        names: &[&str],
-    ) -> Result<(Vec<Variant>, Vec<String>), Refused> {
-        let (vocabulary, mut named, mut has_twin) = (catalogue.vocabulary(), Vec::new(), Vec::new());
-        for name in names {
-            named.extend(
-                named_locks::resolve(catalogue, index, name)?.variants().map(|(_, variant)| variant.clone()),
-            );
-            has_twin.resize(named.len(), named_locks::variant_named(catalogue, name).is_some());
-        }
-        let notes = self.apply_to(&mut named, &vocabulary)?.into_iter().map(|(_, note)| note).collect();
-        let twins = named
-            .iter()
-            .zip(has_twin)
-            .map(|(lock, has)| [Some(lock.clone()), lock.fenced(&vocabulary).filter(|_| has)]);
-        let mut locks: Vec<Variant> = Vec::new();
-        for lock in twins.flatten().flatten() {
-            match locks.iter().find(|known| known.name == lock.name) {
-                None => locks.push(lock),
-                Some(known) if known.to_table(&vocabulary) == lock.to_table(&vocabulary) => {}
-                Some(_) => {
-                    return Err(Refused::bad(
-                        format!("two different locks are called `{}`", lock.name),
-                        "rename the variant in its file",
-                    ));
-                }
-            }
-        }
-        Ok((locks, notes))
-    }
-
     /// Gives each lock the lease, the renewal and the servers. Returns a note for each lock that has no such setting, with
     /// the index of that lock. Fails if a value is out of a lock's range, or if no lock takes it.
     pub fn apply_to(
@@ -90,10 +62,13 @@ impl Job {
                     continue;
                 }
                 let refusal = format!("`{}` cannot take `{typed}`", lock.name);
-                if usual.iter().all(|value| lock.adjusted(*value, vocabulary).is_some()) {
+                let keeps_model =
+                    |it: Variant| it.preset.is_some() || it.descriptor.name == lock.descriptor.name;
+                if usual.iter().all(|value| lock.adjusted(*value, vocabulary).is_some_and(keeps_model)) {
                     let name = lock.preset.as_ref().map_or(lock.descriptor.name, |chosen| chosen.preset.name);
                     let help = format!("choose another value; `fencepost explain {name}` shows its settings");
-                    return Err(Refused::bad(refusal, help));
+                    let reason = lock.objection(wanted).map(|it| format!(": {it}")).unwrap_or_default();
+                    return Err(Refused::bad(refusal + &reason, help));
                 }
                 notes.push((index, format!("{refusal}: it {}", present(lock))));
             }
@@ -102,6 +77,18 @@ impl Job {
             }
         }
         Ok(notes)
+    }
+
+    /// Names the times of a library that have followed these numbers; `None` if there are none.
+    pub fn side_effects(&self, before: &Variant, lock: &Variant) -> Option<String> {
+        let has_followed = |(old, (spec, new)): ((_, SettingValue), (SettingSpec, SettingValue))| {
+            let SettingValue::Span(time) = new else { return None };
+            (old.1 != new && ![self.lease, self.renew].contains(&Some(time)))
+                .then(|| format!("`{}` is {time}", spec.name))
+        };
+        let all = Vec::from_iter(before.options().into_iter().zip(lock.options()).filter_map(has_followed));
+        (lock.preset.is_some() && !all.is_empty())
+            .then(|| format!("to fit your numbers, {} in {}", all.join(" and "), lock.name))
     }
 
     fn requests(&self) -> impl Iterator<Item = Request> {
@@ -163,10 +150,13 @@ impl Job {
         let round_trip = self.latency?.saturating_mul(2);
         let plan = named_locks::alone(catalogue, lock).ok()?.plan(&lock.name, 0);
         let limit = Rules::of(&lock.descriptor, &plan).request_timeout();
+        let is_limit = |(spec, value): &(SettingSpec, SettingValue)| {
+            *value == limit.into() && spec.name.to_lowercase().contains("timeout")
+        };
+        let option = lock.options().into_iter().find(is_limit);
+        let option = option.map_or("that".to_owned(), |(spec, _)| format!("`{}`", spec.name));
         (Span::ZERO < limit && limit < round_trip).then(|| {
-            format!(
-                "a round trip of {round_trip} outlasts the lock's time-out of {limit}: raise that in a file"
-            )
+            format!("a round trip of {round_trip} outlasts the lock's time-out of {limit}: raise {option} in a job file")
         })
     }
 }

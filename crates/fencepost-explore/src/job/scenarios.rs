@@ -1,11 +1,12 @@
 //! Writes the faults of the suite `four-locks` as scenario files for one job.
 
-use super::Job;
+use super::{Job, JobRow};
 use fencepost_model::{Budget, Span, WorkloadPlan};
 use fencepost_scenario::{SCENARIO_FORMAT, Variant, Vocabulary};
 
 /// The id of the scenario that has the job's work, and no fault.
 pub const WORK_ALONE: &str = "job-work";
+pub const HOLDER_PAUSES: &str = "job-pause";
 
 /// The id of the scenario whose short work shows the cost of the lock itself.
 const COST: &str = "job-cost";
@@ -38,7 +39,7 @@ const FAULTS: [(&str, &str, &[&str]); 12] = [
         "The holder is cut off, also from the data",
         &["at = EARLY\npartition = { who = 'holder', hold = SIZE }"],
     ),
-    ("job-pause", "The holder pauses (GC)", &["at = EARLY\npause = { who = 'holder', hold = SIZE }"]),
+    (HOLDER_PAUSES, "The holder pauses (GC)", &["at = EARLY\npause = { who = 'holder', hold = SIZE }"]),
     (
         "job-renewal",
         "A client loses the servers",
@@ -93,6 +94,8 @@ struct Times {
     largest_fault: Span,
     /// The time until a lock is first granted.
     start: Span,
+    /// The further time that servers may need for their first election, if their ticks follow the session.
+    election: Span,
 }
 
 /// The part of a scenario that depends on the lock.
@@ -103,29 +106,35 @@ struct Run {
     faults: Vec<String>,
 }
 
+/// The scenarios in which these locks are compared. They expect that nothing breaks.
+pub fn job_scenarios(rows: &[JobRow], vocabulary: &Vocabulary) -> Vec<JobScenario> {
+    let job @ Job { obeys_deadline, .. } = rows[0].job;
+    let scenario = |(id, title, faults): (&'static str, &str, &[&str])| {
+        let runs = Vec::from_iter(rows.iter().map(|row| Times::of(&row.job, &row.lock).run(id, faults)));
+        let Run { length, workload, faults } = &runs[0];
+        // Reports take the cost of a lock from the calm scenario with the most runs.
+        let seeds = SEEDS + u64::from(id == COST);
+        let mut text = format!(
+            "format = {SCENARIO_FORMAT}\ntitle = {title:?}\nseeds = {seeds}\nlength = \"{length}\"\n\n\
+             [clients]\ncount = 3\n\n[workload]\n{workload}obeys-deadline = {obeys_deadline}\n"
+        );
+        text.extend(job.write_timeout.map(|time| format!("resource-timeout = \"{time}\"\n")));
+        text += &job.network();
+        text += &budget(&runs);
+        for (JobRow { lock, .. }, run) in rows.iter().zip(&runs) {
+            text += &lock.to_table(vocabulary);
+            text.extend((*run != runs[0]).then(|| run.of_variant(&lock.name, &runs[0])));
+        }
+        text.extend(faults.iter().map(|fault| format!("\n[[fault]]\n{fault}\n")));
+        JobScenario { id, text }
+    };
+    FAULTS.map(scenario).into()
+}
+
 impl Job {
-    /// The scenarios in which these locks are compared. They expect that nothing breaks.
-    pub fn scenarios(&self, locks: &[Variant], vocabulary: &Vocabulary) -> Vec<JobScenario> {
-        let scenario = |(id, title, faults): (&'static str, &str, &[&str])| {
-            let runs = Vec::from_iter(locks.iter().map(|lock| Times::of(self, lock).run(id, faults)));
-            let Run { length, workload, faults } = &runs[0];
-            // Reports take the cost of a lock from the calm scenario with the most runs.
-            let seeds = SEEDS + u64::from(id == COST);
-            let mut text = format!(
-                "format = {SCENARIO_FORMAT}\ntitle = {title:?}\nseeds = {seeds}\nlength = \"{length}\"\n\n\
-                 [clients]\ncount = 3\n\n[workload]\n{workload}obeys-deadline = false\n"
-            );
-            text.extend(self.write_timeout.map(|time| format!("resource-timeout = \"{time}\"\n")));
-            text += &self.network();
-            text += &budget(&runs);
-            for (lock, run) in locks.iter().zip(&runs) {
-                text += &lock.to_table(vocabulary);
-                text.extend((*run != runs[0]).then(|| run.of_variant(&lock.name, &runs[0])));
-            }
-            text.extend(faults.iter().map(|fault| format!("\n[[fault]]\n{fault}\n")));
-            JobScenario { id, text }
-        };
-        FAULTS.map(scenario).into()
+    /// The longest work under this lock.
+    pub fn work_under(&self, lock: &Variant) -> Span {
+        Times::of(self, lock).work
     }
 
     /// The default network, stretched to the job's latency: most messages are fast, and a few take the longest time.
@@ -144,17 +153,19 @@ impl Times {
         // Two and a half leases, or twice that for a lock that keeps a silent holder for longer.
         let usual = percent(lease, 250).max(LEAST_FAULT);
         let takeover = (lock.descriptor.bounds)(&lock.settings).map(|bounds| bounds.dead_holder);
+        let for_lock = if takeover > Some(usual) { usual + usual } else { usual };
         let extra_latency = job.latency.unwrap_or_default().saturating_sub(USUAL_LATENCY);
         Times {
             lease,
             work: job.work.unwrap_or(percent(lease, 15)),
-            largest_fault: if takeover > Some(usual) { usual + usual } else { usual },
+            largest_fault: for_lock.max(job.largest_fault.unwrap_or_default()),
             start: Span::from_secs(1) + extra_latency.saturating_mul(20),
+            election: lock.renewal().filter(|_| lock.server_count() > 1).unwrap_or_default().min(LONG_LEASE),
         }
     }
 
     fn run(self, id: &str, faults: &[&str]) -> Run {
-        let Times { lease, work, largest_fault, start } = self;
+        let Times { lease, work, largest_fault, start, election } = self;
         let pace = lease.max(Span::from_secs(2));
         let values = [
             ("LARGEST", format!("\"{largest_fault}\"")),
@@ -172,7 +183,7 @@ impl Times {
         let hold = |least| format!("hold = {}\n", range(least, work));
         let (length, mut workload) = match faults {
             _ if id == COST => (
-                start.saturating_mul(3),
+                start.saturating_mul(3) + election,
                 format!("hold = \"1ms\"\nthink = {}\n", range("0ms", Span::from_millis(10))),
             ),
             [] => (two_tenures, hold(work)),

@@ -164,6 +164,8 @@ pub(super) struct Runner<'a> {
     pub findings: SearchFindings,
     /// The candidates that broke anything while some harm was narrowed. They count for the other harms too.
     pub failed_in_narrowing: Vec<Candidate>,
+    /// The longest outage with the sizes that were asked for, and its run.
+    pub longest_outage: Option<(Span, Arc<Plan>)>,
     pub runs: u64,
     pub steps: u64,
     buffers: RunBuffers,
@@ -200,6 +202,7 @@ impl<'a> Runner<'a> {
             outcomes: BTreeMap::new(),
             findings: SearchFindings::default(),
             failed_in_narrowing: Vec::new(),
+            longest_outage: None,
             runs: 0,
             steps: 0,
             buffers: RunBuffers::default(),
@@ -373,10 +376,20 @@ impl<'a> Runner<'a> {
             self.is_out_of_budget |= run.end == EndOfRun::OutOfBudget;
             if purpose != Purpose::Narrow {
                 self.note_rivals(&plan, &run);
+                self.note_outage(&plan, &run);
                 self.findings.count(&plan, Ok(run), &self.target);
             }
         }
         outcome
+    }
+
+    /// A run without any grant does not count. On the slowest network, a lock with short time-outs may not work at all.
+    fn note_outage(&mut self, plan: &Arc<Plan>, run: &RunResult) {
+        let outage = run.judgement.longest_outage;
+        let has_grant = run.measures.as_ref().is_some_and(|it| !it.grants.is_empty());
+        if has_grant && self.longest_outage.as_ref().is_none_or(|(known, _)| *known < outage) {
+            self.longest_outage = Some((outage, plan.clone()));
+        }
     }
 
     fn note_rivals(&mut self, plan: &Plan, run: &RunResult) {

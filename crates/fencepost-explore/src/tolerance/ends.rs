@@ -3,8 +3,8 @@
 //! Time-outs, elections and promotions are such events, so nothing here needs to know a lock.
 
 use fencepost_model::{
-    ClientEvent, Digest, EventKind, FaultImpact, Instant, Plan, PlannedFault, ProcessRole, Span, TenureEvent,
-    WorldEvent,
+    ClientEvent, Digest, EndReason, EventKind, FaultImpact, Instant, Plan, PlannedFault, ProcessRole, Span,
+    TenureEvent, WorldEvent,
 };
 use fencepost_sim::{FaultPlaceKind, RunResult};
 use std::collections::{BTreeMap, BTreeSet};
@@ -39,6 +39,8 @@ pub(super) struct Course {
     pub kinds: BTreeSet<u64>,
     /// The distinct events in order, each as the digest of its kind and its time since the beginning.
     pub events: Vec<(u64, Span)>,
+    /// The time until a lock ends without a release; `None` if none does.
+    pub until_expiry: Option<Span>,
     /// Whether the fault began before anybody knew that it had the lock.
     is_before_grant: bool,
 }
@@ -64,7 +66,18 @@ impl Course {
         let is_grant =
             |kind: &EventKind| matches!(kind, EventKind::Client(ClientEvent::BeliefStarted { .. }));
         let is_before_grant = !run.history.iter().any(|event| event.at < began && is_grant(&event.kind));
-        Course { began, class, kinds, events, is_before_grant }
+        let is_expiry = |kind: &EventKind| {
+            matches!(
+                kind,
+                EventKind::Tenure(TenureEvent::Gone {
+                    reason: EndReason::Expired | EndReason::SessionEnded,
+                    ..
+                })
+            )
+        };
+        let expiry = run.history.iter().find(|event| follows(&event.at) && is_expiry(&event.kind));
+        let until_expiry = expiry.map(|event| event.at.since(began));
+        Course { began, class, kinds, events, until_expiry, is_before_grant }
     }
 
     /// The sizes between `least` and `most` with which the fault ends at a moment that matters.

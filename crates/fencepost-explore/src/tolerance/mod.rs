@@ -42,10 +42,11 @@ use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
 use candidate::{Candidate, Runner};
 use faults::Faults;
-use fencepost_model::FaultKind;
-use fencepost_sweep::StopFlag;
+use fencepost_model::{Assumption, FaultKind, Plan, Span, Standing};
+use fencepost_sweep::{Harm, StopFlag};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
+use std::sync::Arc;
 use survey::Survey;
 use tenures::Tenures;
 
@@ -124,6 +125,14 @@ pub struct Limit {
 }
 
 impl Limit {
+    /// Whether the data was damaged because a replica lacked the lock. From there on, only the race between many timers
+    /// protects it. So no size is safe for the data at which the lock is granted twice.
+    fn needs_luck_in_failover(&self) -> bool {
+        let Standing::Outside(all) = &self.run.violation.standing else { return false };
+        let lost_lock = all.iter().any(|it| it.assumption == Assumption::SynchronousReplication);
+        lost_lock && Harm::of_property(self.property) == Harm::Data && self.safe.is_some() && !self.is_upper()
+    }
+
     /// Whether the harm needs a fault that is short enough.
     fn is_upper(&self) -> bool {
         self.safe.is_some() && self.safe > self.breaks
@@ -202,7 +211,23 @@ impl<'a> Search<'a> {
                 if question.sizes == Sizes::Written { &survey.with_failing_of(&further) } else { &*survey };
             limit = narrow::limit(&mut self.runner, &tenures, both, question)?;
         }
+        if let Some(limit) =
+            limit.as_mut().filter(|it| it.needs_luck_in_failover() && question.marks.is_empty())
+        {
+            let harm = &|property: &str| Harm::of_property(property) <= Harm::Exclusion;
+            let first = narrow::limit(&mut self.runner, &tenures, &survey, Question { harm, ..question })?;
+            if let Some(first) =
+                first.filter(|it| (it.kind, it.faults) == (limit.kind, limit.faults) && !it.is_upper())
+            {
+                limit.safe = limit.safe.min(first.safe);
+            }
+        }
         Ok(Answer { limit, doubt: self.doubt(question.harm) })
+    }
+
+    /// The longest outage so far, and its run; `None` if there was none.
+    pub(crate) fn longest_outage(&self) -> Option<(Span, Arc<Plan>)> {
+        self.runner.longest_outage.clone()
     }
 
     /// Whether a later question has met the harm of this limit on its safe side. Then it has to be asked again.

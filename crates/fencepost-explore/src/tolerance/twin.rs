@@ -14,11 +14,11 @@ pub(crate) struct TwinRuns(BTreeMap<Key, Trial>);
 /// A candidate, and whether it was watched.
 type Key = ((u64, u64), bool);
 
-/// Whether these variants of a scenario differ only in their fence.
+/// Whether these variants of a scenario differ only in their fence or version check.
 ///
 /// The claims of a lock depend on its fence, and so do the faults that stay within them. A transaction waits at a fence.
 pub(crate) fn are_twins(scenario: &Scenario, fenced: &Variant, plain: &Variant) -> bool {
-    if (fenced.gate, plain.gate) != (Gate::Token, Gate::None) {
+    if !matches!((fenced.gate, plain.gate), (Gate::Token | Gate::IfVersion, Gate::None)) {
         return false;
     }
     let [one, other] = [fenced, plain].map(|variant| scenario.plan(&variant.name, 0));

@@ -49,7 +49,7 @@ impl Register {
         request: ResourceRequest,
     ) -> Option<ResourceResult> {
         match gate {
-            Gate::None => None,
+            Gate::None | Gate::SameTransaction => None,
             Gate::OncePerKey => self.check_key(base, request),
             Gate::IfVersion => {
                 let is_outdated = request.operation.parent().is_some_and(|parent| parent != self.version);

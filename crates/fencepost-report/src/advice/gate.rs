@@ -69,7 +69,8 @@ pub fn annotations(
 }
 
 /// Describes one failure: `lockWatchdogTimeout 30s → 5s: safe pause 20s → 3.3s, floor 5s`.
-fn sentence(advice: &Advice, old: Option<&Advice>, shortfall: &HeadroomLoss) -> String {
+#[doc(hidden)]
+pub fn sentence(advice: &Advice, old: Option<&Advice>, shortfall: &HeadroomLoss) -> String {
     let changed: Vec<String> =
         old.map(|old| changes(advice, old)).unwrap_or_default().iter().map(option_change).collect();
     let what = if changed.is_empty() { String::new() } else { format!("{}: ", changed.join(", ")) };

@@ -22,7 +22,7 @@ use std::fmt::Write;
 use words::{KEEPS_LOCK, KEEPS_LOCK_MEANING};
 
 pub(crate) use changes::assignment;
-pub use gate::{annotations, markdown, verdict};
+pub use gate::{annotations, markdown, sentence as shortfall_in_words, verdict};
 pub use headline::headline;
 pub(crate) use headline::noun;
 pub use map::map;

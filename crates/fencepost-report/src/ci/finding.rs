@@ -1,9 +1,12 @@
 //! Lists the results of a sweep that are not as expected.
 
-use crate::comparison::change_in_words;
+use crate::comparison::{TO_ACCEPT_MARGIN, change_in_words, gone_rows, margin_in_words};
 use crate::formatting::counted;
 use fencepost_explore::grid::Harm;
-use fencepost_sweep::store::{Comparison, PropertyChange, StoredProperty, StoredRow, quoted};
+use fencepost_sweep::store::{
+    ChangeKind, Comparison, MarginChange, MarginTrend, PropertyChange, RowChanges, StoredProperty, StoredRow,
+    quoted,
+};
 use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 
 /// A result that is not as expected.
@@ -42,17 +45,53 @@ pub fn findings(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> Vec<CiFindi
     all
 }
 
-/// Returns a finding for each safety property that got worse.
+/// Returns a finding for each safety property that got worse, and for each margin that got smaller.
 pub(super) fn worse(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFinding> {
     let of_change = |change: &PropertyChange| {
-        let row = rows
-            .iter()
-            .find(|row| row.head.scenario == change.scenario && row.head.variant == change.variant)?;
+        let row = row_of(rows, &change.scenario, &change.variant)?;
         let (title, text) = (format!("{} got worse", change.property), change_in_words(change));
         let next = format!("fencepost replay {}", quoted(change.case.as_deref().unwrap_or_default()));
         Some(CiFinding { next, ..finding(row, &change.property, RowStatus::Unexpected, title, text, None) })
     };
-    comparison.worse().filter_map(of_change).collect()
+    let smaller = of_margins(comparison, rows, MarginTrend::Smaller);
+    let unknown = of_margins(comparison, rows, MarginTrend::Unknown);
+    comparison.worse().filter_map(of_change).chain(smaller).chain(unknown).collect()
+}
+
+/// Returns a warning for each check that the change itself has weakened or removed.
+pub(super) fn weakened(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFinding> {
+    let accepted = comparison.changes.iter().filter(|change| change.kind == ChangeKind::Accepted);
+    let mut all = Vec::from_iter(accepted.filter_map(|change| {
+        let row = row_of(rows, &change.scenario, &change.variant)?;
+        let title = format!("this change accepts that {} breaks", change.property);
+        Some(finding(row, &change.property, RowStatus::Ok, title, change_in_words(change), None))
+    }));
+    all.extend(of_margins(comparison, rows, MarginTrend::Accepted));
+    let gone =
+        gone_rows(comparison).map(|title| of_whole_run("baseline", &title, &comparison.gone.join(", ")));
+    all.extend(gone.map(|it| CiFinding { status: RowStatus::Ok, ..it }));
+    all
+}
+
+fn of_margins(comparison: &Comparison, rows: &[StoredRow], trend: MarginTrend) -> Vec<CiFinding> {
+    let (status, help) = match trend {
+        MarginTrend::Smaller => (RowStatus::Unexpected, TO_ACCEPT_MARGIN),
+        MarginTrend::Unknown => (RowStatus::Unclear, "The search could not measure it."),
+        _ => (RowStatus::Ok, "`accept-margin` allows that."),
+    };
+    let of_margin = |(changes, margin): (&RowChanges, &MarginChange)| {
+        let row = row_of(rows, &changes.scenario, &changes.variant)?;
+        let property = &margin.now.as_ref().unwrap_or(&margin.before).property;
+        let story = row.search.as_ref()?.found.iter().find(|found| found.property == *property);
+        let text = story.map_or(help.to_owned(), |it| format!("{}\n{help}", it.sentence));
+        let next = format!("fencepost replay {}", quoted(&margin.case));
+        Some(CiFinding { next, ..finding(row, property, status, margin_in_words(margin), text, None) })
+    };
+    comparison.margins(trend).filter_map(of_margin).collect()
+}
+
+fn row_of<'a>(rows: &'a [StoredRow], scenario: &str, variant: &str) -> Option<&'a StoredRow> {
+    rows.iter().find(|row| row.head.scenario == scenario && row.head.variant == variant)
 }
 
 /// Returns a reason why the run as a whole is unclear.
@@ -118,6 +157,11 @@ fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFinding> {
     all
 }
 
+/// Names the command that takes a harm out of a scenario's expectations.
+pub(crate) fn to_accept_mend(scenario: &str) -> String {
+    format!("If you have mended the lock, `fencepost run {} --accept` updates the file.", quoted(scenario))
+}
+
 fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> {
     let name = property.property.as_str();
     let plain = row.head.describe(name);
@@ -137,7 +181,11 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
             (format!("{name} ({plain}) {lead}"), text, Some(worst.example.seed))
         }
         PropertyResult::NeverBroke => {
-            let text = format!("the scenario expects a break, and none came in {}", counted(row.runs, "run"));
+            let text = format!(
+                "the scenario expects a break, and none came in {}\n{}",
+                counted(row.runs, "run"),
+                to_accept_mend(&row.of.called)
+            );
             (format!("{name} ({plain}) never breaks"), text, None)
         }
         PropertyResult::Unclear => {

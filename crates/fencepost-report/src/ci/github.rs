@@ -21,8 +21,9 @@ pub fn annotations(findings: &[CiFinding], file: &dyn Fn(&str) -> Option<String>
 }
 
 fn annotation(finding: &CiFinding, file: &dyn Fn(&str) -> Option<String>) -> String {
-    let level = if finding.status == RowStatus::Unclear { "warning" } else { "error" };
+    let level = if finding.status <= RowStatus::Unclear { "warning" } else { "error" };
     let CiFinding { text, next, line, path, .. } = finding;
+    let text = if text.is_empty() { &finding.title } else { text };
     let next = if next.is_empty() { String::new() } else { format!("Next  {next}") };
     annotation_at(level, file(path).as_deref(), *line, &finding.heading(), &format!("{text}\n"), &next)
 }

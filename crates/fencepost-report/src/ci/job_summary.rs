@@ -2,7 +2,9 @@
 
 use super::finding::CiFinding;
 use super::verdict::RunVerdict;
-use crate::formatting::{counted, escape_markdown, inline_code, passed, roughly, short_name, thousands};
+use crate::formatting::{
+    counted, escape_markdown, inline_code, markdown_sentence, passed, roughly, short_name, thousands,
+};
 use crate::stored::missing_runs;
 use fencepost_sweep::store::StoredRow;
 use fencepost_sweep::{NotRepeated, PropertyResult, RowStatus, Summary};
@@ -37,13 +39,16 @@ impl RunVerdict<'_> {
             inline_code(command)
         );
         text.extend(missing_runs(rows).map(|missing| format!("\n**{missing}.**\n")));
-        for finding in found.iter().take(MAX_FINDINGS) {
-            text += &describe(finding);
-        }
+        text + &self.remarks_in_markdown() + &table(self)
+    }
+
+    pub(crate) fn remarks_in_markdown(&self) -> String {
+        let found = self.remarks();
+        let mut text = String::from_iter(found.iter().take(MAX_FINDINGS).map(describe));
         if found.len() > MAX_FINDINGS {
             text += &format!("\nand {} more\n", thousands((found.len() - MAX_FINDINGS) as u64));
         }
-        text + &table(self)
+        text
     }
 }
 
@@ -64,12 +69,13 @@ fn verdict(summary: &Summary, found: &[CiFinding], is_question: bool) -> String 
 
 fn describe(finding: &CiFinding) -> String {
     let CiFinding { text, next, path, line, .. } = finding;
-    let lines: Vec<String> = text.lines().map(escape_markdown).collect();
+    let lines: Vec<String> = text.lines().map(markdown_sentence).collect();
     let place = match path.is_empty() {
         true => String::new(),
+        false if next.is_empty() => format!("  \nat {}", inline_code(&format!("{path}:{line}"))),
         false => format!("  \nat {} · {}", inline_code(&format!("{path}:{line}")), inline_code(next)),
     };
-    format!("\n### {}\n\n{}{place}\n", escape_markdown(&finding.heading()), lines.join("  \n"))
+    format!("\n### {}\n\n{}{place}\n", markdown_sentence(&finding.heading()), lines.join("  \n"))
 }
 
 fn table(verdict: &RunVerdict<'_>) -> String {

@@ -5,8 +5,10 @@ mod finding;
 mod github;
 mod job_summary;
 mod junit;
+pub(crate) mod review;
 mod verdict;
 
+pub(crate) use finding::to_accept_mend;
 pub use finding::{CiFinding, findings};
 pub(crate) use github::annotation_at;
 pub use github::{annotations, missing_runs_annotation, regression_annotations};

@@ -1,9 +1,13 @@
 //! The one result of a sweep, from which its exit code and all its reports come.
 
-use super::finding::{CiFinding, findings, of_whole_run, worse};
+use super::finding::{CiFinding, findings, of_whole_run, weakened, worse};
+use super::review;
 use crate::comparison::NOTHING_IN_COMMON;
-use fencepost_sweep::store::{Comparison, StoredRow};
-use fencepost_sweep::{Exit, NotRepeated, RunEvent, Summary};
+use crate::formatting::distinct;
+use fencepost_advise::job::guard::GuardResult;
+use fencepost_explore::job::WORK_ALONE;
+use fencepost_sweep::store::{Comparison, RowChanges, StoredRow};
+use fencepost_sweep::{Exit, NotRepeated, RowStatus, RunEvent, Summary};
 use serde_json::json;
 
 /// The result of a sweep, with its search and its comparison. It has findings exactly if its exit code is not 0.
@@ -16,6 +20,12 @@ pub struct RunVerdict<'a> {
     pub findings: Vec<CiFinding>,
     /// `None` if there is no baseline.
     pub comparison: Option<Comparison>,
+    /// One finding for each changed setting that has made the run fail. It sums up those of `findings` that it has caused.
+    #[doc(hidden)]
+    pub reviews: Vec<CiFinding>,
+    /// The checks that the change itself has weakened. They do not fail the run.
+    #[doc(hidden)]
+    pub warnings: Vec<CiFinding>,
 }
 
 impl<'a> RunVerdict<'a> {
@@ -43,7 +53,63 @@ impl<'a> RunVerdict<'a> {
         summary.exit = further.iter().map(|it| it.status.exit()).fold(summary.exit, Exit::worst);
         findings.extend(further);
         findings.sort_by_key(|finding| std::cmp::Reverse(finding.status));
-        RunVerdict { rows, summary, findings, comparison }
+        let warnings = comparison.iter().flat_map(|it| weakened(it, rows)).collect();
+        let verdict = RunVerdict { rows, summary, findings, comparison, reviews: Vec::new(), warnings };
+        RunVerdict { reviews: verdict.reviews_of_suite(), ..verdict }
+    }
+
+    /// Adds the verdict on a job file.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn with_guard(mut self, guard: Option<&GuardResult>) -> RunVerdict<'a> {
+        let all = guard.into_iter().flat_map(review::of_guard);
+        let (warnings, findings): (Vec<_>, Vec<_>) = all.partition(|it| it.status == RowStatus::Ok);
+        self.summary.exit = findings.iter().map(|it| it.status.exit()).fold(self.summary.exit, Exit::worst);
+        self.warnings.extend(warnings);
+        self.reviews.extend(findings.clone());
+        self.findings.splice(..0, findings);
+        self.findings.sort_by_key(|finding| std::cmp::Reverse(finding.status));
+        self
+    }
+
+    /// The reviews, the findings that none of them sums up, and the warnings.
+    #[doc(hidden)]
+    pub fn remarks(&self) -> Vec<CiFinding> {
+        let is_reviewed = |finding: &CiFinding| {
+            // Work that fails without a fault has lost every margin of its job.
+            let has_no_margin = |review: &CiFinding| {
+                finding.scenario == WORK_ALONE
+                    && review.scenario.is_empty()
+                    && (&review.variant, review.status) == (&finding.variant, finding.status)
+            };
+            self.cause_of(finding).is_some()
+                || self.reviews.iter().any(|it| it == finding || has_no_margin(it))
+        };
+        let others = self.findings.iter().filter(|it| !is_reviewed(it));
+        self.reviews.iter().chain(others).chain(&self.warnings).cloned().collect()
+    }
+
+    /// The changes of a finding's row; `None` unless its settings have changed, and it has got worse.
+    fn cause_of(&self, finding: &CiFinding) -> Option<&RowChanges> {
+        let comparison = self.comparison.as_ref().filter(|_| finding.status == RowStatus::Unexpected)?;
+        let is_its_row =
+            |scenario: &str, variant: &str| scenario == finding.scenario && variant == finding.variant;
+        let row = comparison
+            .rows
+            .iter()
+            .find(|it| is_its_row(&it.scenario, &it.variant) && !it.settings.is_empty())?;
+        worse(comparison, self.rows).iter().any(|it| is_its_row(&it.scenario, &it.variant)).then_some(row)
+    }
+
+    fn reviews_of_suite(&self) -> Vec<CiFinding> {
+        let caused = Vec::from_iter(
+            self.findings.iter().filter_map(|it| Some((&self.cause_of(it)?.settings[..], it))),
+        );
+        let review = |settings| {
+            let effects = caused.iter().filter(|(cause, _)| *cause == settings).map(|(_, finding)| *finding);
+            review::of_suite(settings, &Vec::from_iter(effects))
+        };
+        distinct(caused.iter().map(|(settings, _)| *settings)).into_iter().map(review).collect()
     }
 
     /// The event `finished` of `run --format json`, with its line break.
@@ -52,11 +118,14 @@ impl<'a> RunVerdict<'a> {
         if !self.findings.is_empty() {
             value["findings"] = json!(self.findings);
         }
+        if !self.warnings.is_empty() {
+            value["warnings"] = json!(self.warnings);
+        }
         format!("{value}\n")
     }
 
     /// The worst status of a row and of its findings.
-    pub fn status_of(&self, row: &StoredRow) -> fencepost_sweep::RowStatus {
+    pub fn status_of(&self, row: &StoredRow) -> RowStatus {
         self.findings_of(row).map(|it| it.status).fold(row.status, Ord::max)
     }
 

@@ -1,7 +1,7 @@
 //! The grid as one event of `run --format json`.
 
-use super::short::{FaultFamily, ShortCell, ShortGrid};
-use fencepost_explore::grid::{Cell, Column, Doubt, Failure, Grid, GridLock, GridTable};
+use super::short::{ShortCell, ShortGrid};
+use fencepost_explore::grid::{Cell, Column, Doubt, Failure, FaultFamily, Grid, GridLock, GridTable};
 use fencepost_sweep::store::StoredMargin;
 use serde_json::{Value, json};
 

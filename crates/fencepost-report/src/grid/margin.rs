@@ -1,7 +1,8 @@
 //! The words for the margin and the longest outage of a cell.
 
 use crate::formatting::{decimal, in_words};
-use fencepost_explore::grid::{Cell, Column, Doubt};
+use fencepost_explore::grid::{Cell, Column, Doubt, Outage};
+use fencepost_explore::job::Tolerated;
 use fencepost_model::{FaultImpact, FaultKind, Span};
 use fencepost_sweep::store::StoredMargin;
 
@@ -51,7 +52,7 @@ pub(crate) fn long(cell: &Cell) -> Option<String> {
 }
 
 /// A margin in words that need no legend, such as `pause > 8.3 s`. `None` if the harm needs no fault.
-pub(super) fn plain(margin: &StoredMargin) -> Option<String> {
+pub(crate) fn plain(margin: &StoredMargin) -> Option<String> {
     let is_upper_limit = margin.safe < margin.breaks;
     let noun = match kind(margin)? {
         FaultKind::Partition => "cut",
@@ -68,6 +69,15 @@ pub(super) fn plain(margin: &StoredMargin) -> Option<String> {
         None => format!("any {faults}"),
         Some(safe) => format!("{faults} {} {}", if is_upper_limit { '>' } else { '<' }, size(margin, safe)),
     })
+}
+
+/// A result in the words of a cell of the short table.
+pub(crate) fn tolerated(result: &Tolerated) -> String {
+    match result {
+        Tolerated::All => "safe".to_owned(),
+        Tolerated::Margin(margin) => plain(margin).unwrap_or_else(|| "unsafe without a fault".to_owned()),
+        Tolerated::Unknown(_) => "unclear".to_owned(),
+    }
 }
 
 /// Says how often the fault has to strike at the margin; `None` if once is enough.
@@ -92,7 +102,11 @@ fn kind(margin: &StoredMargin) -> Option<FaultKind> {
 /// The longest outage; `None` if it was not measured, or the cell's fault has no target.
 pub(crate) fn outage(cell: &Cell) -> Option<String> {
     let (outage, _) = cell.longest_outage.filter(|_| cell.doubt != Some(Doubt::NoTarget))?;
-    Some(if outage.as_millis() == 0 { "none".to_owned() } else { in_words(outage) })
+    Some(match outage.as_millis() {
+        0 => "none".to_owned(),
+        1..300_000 => in_words(outage),
+        _ => Outage::Lasts(outage).to_string(),
+    })
 }
 
 /// The margin and the longest outage, as lines below the harms of a cell. Without faults, the wait for a hand-over is no outage.

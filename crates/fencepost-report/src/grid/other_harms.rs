@@ -3,10 +3,11 @@
 use super::margin;
 use super::safety::unsafe_harms;
 use super::settings::without_twins;
-use super::short::{FaultFamily, OtherHarm, ShortCell, ShortGrid};
+use super::short::{OtherHarm, ShortCell, ShortGrid};
 use crate::formatting::{distinct, list};
-use fencepost_explore::grid::{GridLock, Harm};
+use fencepost_explore::grid::{FaultFamily, GridLock, Harm, Outage};
 use fencepost_model::property_name::EXCLUSIVE_GRANT;
+use fencepost_sweep::store::is_longer_outage;
 
 pub(crate) const OTHER_HARMS: &str = "What else can go wrong?";
 
@@ -24,7 +25,9 @@ pub(crate) fn other_harms(grid: &ShortGrid<'_>) -> Vec<(&'static str, String)> {
     let mut all: Vec<(Harm, Label, &str, String)> = Vec::new();
     for (row, lock) in grid.locks.iter().enumerate() {
         for (family, cells) in &grid.columns {
-            let shown = cells[row].others.iter().filter(|other| is_shown(lock, &cells[row], other));
+            let shown = cells[row].others.iter().filter(|other| {
+                is_shown(lock, &cells[row], other) || is_longer(other.stall, grid.outages[row])
+            });
             all.extend(shown.map(|other| (other.harm, label(other), &*lock.name, cause(*family, other))));
         }
     }
@@ -50,8 +53,16 @@ fn is_shown(lock: &GridLock, cell: &ShortCell<'_>, other: &OtherHarm<'_>) -> boo
     match other.harm {
         Harm::Exclusion if !unsafe_harms(lock).contains(&Harm::Exclusion) => false,
         Harm::Exclusion => cell.worst.is_none() || begins_sooner(other, cell),
-        Harm::Progress => other.is_stall || other.margin.is_some_and(|(margin, _)| margin.fault.is_none()),
+        Harm::Progress => other.margin.is_some_and(|(margin, _)| margin.fault.is_none()),
         _ => true,
+    }
+}
+
+/// A stall is news if it lasts clearly longer than the outage in the table.
+fn is_longer(stall: Option<Outage>, in_table: Option<Outage>) -> bool {
+    match (stall, in_table) {
+        (Some(Outage::Lasts(stall)), Some(Outage::Lasts(in_table))) => is_longer_outage(in_table, stall),
+        _ => stall > in_table,
     }
 }
 
@@ -66,16 +77,19 @@ fn label(other: &OtherHarm<'_>) -> Label {
     let (name, explanation) = match other.harm {
         Harm::Fencing => ("refused holders", ". Tokens go back, so the database refuses new holders"),
         Harm::Exclusion if other.margin.is_some_and(|(it, _)| it.property == EXCLUSIVE_GRANT) => {
-            ("granted twice", ". The first lease still runs, but its holder may be done")
+            ("granted twice", ", while the first lease still runs")
         }
         Harm::Exclusion => ("two holders", ""),
-        Harm::Progress => ("stalls", ""),
+        Harm::Progress => ("outages", ""),
         _ => ("wrong replies", ""),
     };
     Label { name, explanation }
 }
 
 fn cause(family: FaultFamily, other: &OtherHarm<'_>) -> String {
+    if let Some(stall) = other.stall.filter(|_| other.margin.is_none_or(|(it, _)| it.fault.is_some())) {
+        return format!("{stall} after a server's {}", family.word());
+    }
     let Some((found, _)) = other.margin else { return format!("{}, of unknown size", family.word()) };
     match margin::plain(found) {
         None => NO_FAULT.to_owned(),

@@ -5,7 +5,7 @@ use crate::formatting::{as_set, counted, distinct, with_units_joined};
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::grid::{GridLock, GridTable};
 use fencepost_model::Span;
-use fencepost_scenario::FENCED;
+use fencepost_scenario::Cure;
 use fencepost_sweep::store::StoredJob;
 
 /// The numbers of one cell, with its lock and the id of its scenario.
@@ -13,6 +13,12 @@ type Place<'a> = (&'a GridLock, &'a str, StoredJob);
 
 /// The lease, renewal, work, latency, servers and largest faults in a sentence. An old run has only its leases.
 pub(crate) fn sentence(table: &GridTable) -> String {
+    let facts = Vec::from_iter(facts(table).into_iter().map(|(_, fact)| fact));
+    if facts.is_empty() { String::new() } else { format!("Settings: {}.", facts.join(", ")) }
+}
+
+/// The parts of that sentence, each after its topic.
+pub(crate) fn facts(table: &GridTable) -> Vec<(&'static str, String)> {
     let has_faults = table.columns.iter().any(|column| !column.faults.is_empty());
     let cells = table.cells().filter(|(_, column, _)| column.faults.is_empty() != has_faults);
     let places = Vec::from_iter(
@@ -20,12 +26,12 @@ pub(crate) fn sentence(table: &GridTable) -> String {
     );
     if places.is_empty() {
         let leases = some_of(distinct(table.locks.iter().filter_map(GridLock::lease)));
-        return if leases.is_empty() { leases } else { format!("Settings: lease {leases}.") };
+        return Vec::from_iter((!leases.is_empty()).then(|| ("lease", format!("lease {leases}"))));
     }
     let facts: [fn(StoredJob) -> String; 5] = [
         |job| job.lease.map_or("no lease".to_owned(), |it| format!("lease {}", as_set(it))),
         |job| match job.renewal {
-            Some(interval) => format!("renewed every {}", as_set(interval)),
+            Some(interval) => format!("renewed every {}", as_set(rounded(interval))),
             None if job.may_renew => "renewal as its client does it".to_owned(),
             None => "no renewal".to_owned(),
         },
@@ -40,8 +46,10 @@ pub(crate) fn sentence(table: &GridTable) -> String {
     });
     let timeouts = distinct(places.iter().filter_map(|(.., job)| job.write_timeout).map(as_set));
     let timeout = (!timeouts.is_empty()).then(|| format!("writes time out after {}", timeouts.join(" or ")));
-    let facts = facts.map(|fact| described(&places, fact)).into_iter();
-    format!("Settings: {}.", Vec::from_iter(facts.chain(timeout).chain(faults)).join(", "))
+    let facts = ["lease", "renewal", "work", "network", "servers"]
+        .into_iter()
+        .zip(facts.map(|it| described(&places, it)));
+    facts.chain(timeout.map(|it| ("writes", it))).chain(faults.map(|it| ("faults", it))).collect()
 }
 
 /// The sentence for the terminal. No line ends between a number and its unit.
@@ -49,17 +57,22 @@ pub(crate) fn lines(table: &GridTable) -> String {
     wrapped("", "  ", &with_units_joined(&sentence(table), "\0"), TEXT).replace('\0', " ")
 }
 
-/// The most common value of a fact. The others follow in brackets, by lock or else by scenario.
+/// The most common value of a fact. The others follow in brackets, by lock, by scenario or by both.
 fn described(places: &[Place<'_>], fact: fn(StoredJob) -> String) -> String {
     let all = Vec::from_iter(places.iter().map(|(lock, scenario, job)| (&*lock.name, *scenario, fact(*job))));
     let mut values = distinct(all.iter().map(|(.., value)| value));
     values.sort_by_cached_key(|value| all.iter().filter(|it| it.2 != **value).count());
-    let is_by_lock =
-        all.chunk_by(|one, next| one.0 == next.0).all(|row| row.iter().all(|it| it.2 == row[0].2));
     let exception = |value: &&String| {
-        let places = all.iter().filter(|it| it.2 == **value);
-        let names = distinct(places.map(|(lock, scenario, _)| if is_by_lock { *lock } else { *scenario }));
-        format!("{}{}: {value}", if is_by_lock { "" } else { "scenario " }, without_twins(&names))
+        let places = || all.iter().filter(|it| it.2 == **value);
+        let (locks, scenarios) = (distinct(places().map(|it| it.0)), distinct(places().map(|it| it.1)));
+        let place = if all.iter().all(|it| !locks.contains(&it.0) || it.2 == **value) {
+            without_twins(&locks)
+        } else if all.iter().all(|it| !scenarios.contains(&it.1) || it.2 == **value) {
+            format!("scenario {}", some_of(scenarios))
+        } else {
+            format!("{} in {}", without_twins(&locks), counted(scenarios.len() as u64, "scenario"))
+        };
+        format!("{place}: {value}")
     };
     match Vec::from_iter(values[1..].iter().map(exception)).join("; ") {
         none if none.is_empty() => values[0].clone(),
@@ -67,7 +80,13 @@ fn described(places: &[Place<'_>], fact: fn(StoredJob) -> String) -> String {
     }
 }
 
-/// Lists locks. A name stands for its fenced twin too.
+/// Lists locks. A name stands for its cures too.
 pub(crate) fn without_twins(names: &[&str]) -> String {
-    some_of(names.iter().filter(|name| name.strip_suffix(FENCED).is_none_or(|plain| !names.contains(&plain))))
+    let is_implied = |name: &str| matches!(Cure::split(name), (plain, Some(_)) if names.contains(&plain));
+    some_of(names.iter().filter(|name| !is_implied(name)))
+}
+
+/// Drops the microseconds of a time such as a third of a lease.
+fn rounded(time: Span) -> Span {
+    if time.as_millis() < 100 { time } else { Span::from_millis(time.as_millis()) }
 }

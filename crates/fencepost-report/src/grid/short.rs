@@ -6,59 +6,16 @@ use super::margin;
 use super::safety::{is_stall, unsafe_harms};
 use super::settings::without_twins;
 use super::words::Tone;
-use crate::assumption_cure::margin_cause;
-use crate::formatting::distinct;
-use fencepost_explore::grid::{Cell, CellVerdict, Doubt, GridLock, GridTable, Harm};
-use fencepost_model::{FaultImpact, FaultKind};
+use crate::assumption_cure::fault_and_cure;
+use crate::formatting::{distinct, either};
+use fencepost_explore::grid::{
+    Cell, CellVerdict, Doubt, FaultFamily, GridLock, GridTable, Harm, Outage, weakest,
+};
 use fencepost_sweep::store::StoredMargin;
 
 pub(crate) const QUESTION: &str = "Which faults can damage the data?";
+pub(crate) const OUTAGE: &str = "outage";
 pub(crate) const AT_RISK: &str = "at risk";
-
-fencepost_model::named! {
-    /// A column of the short grid.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-    pub enum FaultFamily {
-        /// nothing goes wrong
-        None = "no fault",
-        /// a holder or a server dies
-        Crash = "crash",
-        /// clients and the lock's servers are cut off from each other, and the holder still reaches the data
-        Partition = "partition",
-        /// the holder is cut off from the data too, and TCP delivers its write afterwards
-        LateWrite = "late write",
-        /// a clock is wrong
-        Skew = "clock skew",
-        /// a holder or a server stops for a while
-        Pause = "pause",
-        /// any other fault, or several kinds together
-        Other = "other faults",
-    }
-}
-
-impl FaultFamily {
-    fn of_fault(word: &str) -> FaultFamily {
-        use FaultImpact::{ClockOffset, ClockRate, ClockStep, Crash, Silence, Sleep, Stop};
-        match FaultKind::of(word).filter(|kind| *kind != FaultKind::Stall).map(|kind| kind.facts().impact) {
-            Some(Crash) => FaultFamily::Crash,
-            Some(Silence) => FaultFamily::Partition,
-            Some(ClockOffset | ClockRate | ClockStep) => FaultFamily::Skew,
-            Some(Sleep | Stop) => FaultFamily::Pause,
-            _ => FaultFamily::Other,
-        }
-    }
-
-    fn of_column(table: &GridTable, index: usize) -> FaultFamily {
-        let mut cells = table.locks.iter().filter_map(|lock| lock.cells[index].as_ref());
-        let cuts_off_data = cells.any(|cell| cell.job.is_some_and(|job| job.write_timeout.is_some()));
-        match distinct(table.columns[index].faults.iter().map(|word| FaultFamily::of_fault(word)))[..] {
-            [] => FaultFamily::None,
-            [FaultFamily::Partition] if cuts_off_data => FaultFamily::LateWrite,
-            [only] => only,
-            _ => FaultFamily::Other,
-        }
-    }
-}
 
 fencepost_model::named! {
     /// The answer to the question of the short grid.
@@ -92,12 +49,16 @@ pub(crate) struct OtherHarm<'a> {
     pub harm: Harm,
     /// `None` if it is not known.
     pub margin: Option<&'a Margin>,
-    /// Whether a lock got stuck, and no fault beyond its assumptions explains that.
-    pub is_stall: bool,
+    /// The longest outage in which a lock got stuck, and no fault beyond its assumptions explains that.
+    pub stall: Option<Outage>,
 }
 
 pub(crate) struct ShortGrid<'a> {
     pub locks: &'a [GridLock],
+    /// The heading of each row.
+    pub labels: Vec<String>,
+    /// The longest outage of each lock; `None` if it was not measured.
+    pub outages: Vec<Option<Outage>>,
     /// Each column has one cell for each lock.
     pub columns: Vec<(FaultFamily, Vec<ShortCell<'a>>)>,
 }
@@ -123,10 +84,16 @@ impl<'a> ShortGrid<'a> {
         columns.retain(|(family, cells)| {
             *family != FaultFamily::None || cells.iter().any(|it| it.tone != Tone::Good)
         });
-        ShortGrid { locks: &table.locks, columns }
+        let labels = table.locks.iter().map(|lock| lock.name.clone()).collect();
+        let outages = table.locks.iter().map(|lock| table.longest_outage(lock)?.1.outage).collect();
+        ShortGrid { locks: &table.locks, labels, outages, columns }
     }
 
-    /// Says what sets the margins of each column, and what widens them. Locks are named if their causes differ.
+    pub fn outage_text(&self, row: usize) -> String {
+        self.outages[row].map_or("-".to_owned(), |outage| outage.to_string())
+    }
+
+    /// Says what the failing runs of each column show. Locks are named if their causes differ.
     pub fn causes(&self) -> Vec<(&'static str, String)> {
         let mut lines = Vec::new();
         for (family, cells) in &self.columns {
@@ -151,13 +118,10 @@ impl<'a> ShortGrid<'a> {
 /// `None` if the cell has no margin, or breaks without its fault too.
 fn cause(family: FaultFamily, cell: &ShortCell<'_>) -> Option<String> {
     let (margin, _) = cell.margin.filter(|(it, _)| it.fault.is_some() || family == FaultFamily::None)?;
-    Some(margin_cause(margin, cell.worst?.job?))
-}
-
-/// Of the cells in which this harm was done, the one whose margin protects least. An unknown margin comes first.
-fn weakest<'a>(cells: &[&'a Cell], harm: Harm) -> Option<&'a Cell> {
-    let harmed = cells.iter().copied().filter(|cell| cell.failure(harm).is_some());
-    harmed.min_by_key(|cell| cell.margin_of(harm).map(|(margin, _)| margin.rank()))
+    let fault = margin.exceeded.first().map(|it| fault_and_cure(*it).0.to_owned());
+    let keys = either(margin.widened_by.iter().map(|key| format!("`{key}`")));
+    let cure = (!keys.is_empty()).then(|| format!("the failing run passes with a longer {keys}"));
+    fault.into_iter().chain(cure).reduce(|fault, cure| format!("{fault}; {cure}"))
 }
 
 fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) -> ShortCell<'a> {
@@ -167,8 +131,12 @@ fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) ->
     let doubts = undamaged.filter_map(|slot| slot.map_or(Some(&Doubt::NotRun), |cell| cell.doubt.as_ref()));
     let doubt = doubts.into_iter().find(|doubt| **doubt != Doubt::NoTarget);
     let other = |harm: Harm| {
-        let is_stall = cells.iter().filter_map(|cell| cell.failure(harm)).any(is_stall);
-        Some(OtherHarm { harm, margin: weakest(&cells, harm)?.margin_of(harm), is_stall })
+        let stalled = cells.iter().filter(|cell| cell.failure(harm).is_some_and(is_stall));
+        Some(OtherHarm {
+            harm,
+            margin: weakest(&cells, harm)?.margin_of(harm),
+            stall: stalled.filter_map(|it| it.outage).max(),
+        })
     };
     let others = Vec::from_iter(Harm::all().filter(|harm| *harm != Harm::Data).filter_map(other));
     if let Some(worst) = weakest(&cells, Harm::Data) {
@@ -189,7 +157,6 @@ fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) ->
         // Nothing stands between this harm and the data, so the cell must not read as safe.
         None if others.iter().any(|other| other.harm == risk) => (AT_RISK, Tone::Warning),
         None if !cells.iter().any(|cell| cell.rules_out(risk)) => ("not judged", Tone::Neutral),
-        None if others.iter().any(|other| other.is_stall) => ("safe, may stall", Tone::Warning),
         None => ("safe", Tone::Good),
     };
     let damage = if tone == Tone::Neutral { Damage::Unknown } else { Damage::RuledOut };

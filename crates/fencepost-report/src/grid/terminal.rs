@@ -1,6 +1,6 @@
 //! The grid in a terminal.
 
-use super::short::ShortGrid;
+use super::short::{OUTAGE, ShortGrid};
 use super::words::{self, Tone};
 use super::{margin, settings};
 use crate::formatting::list;
@@ -81,7 +81,7 @@ fn of_table(table: &GridTable, width: usize) -> String {
 /// Draws the short grid. If room is short, the names are broken.
 pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
     let names = |room| {
-        let names = grid.locks.iter().map(|lock| broken_at_hyphens(&lock.name, room, Style::new()));
+        let names = grid.labels.iter().map(|label| broken_at_hyphens(label, room, Style::new()));
         Vec::from_iter([Lines::new()].into_iter().chain(names))
     };
     let mut block = vec![names(usize::MAX)];
@@ -89,8 +89,10 @@ pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
         let cells = cells.iter().map(|cell| vec![(cell.text.clone(), style(cell.tone))]);
         block.push([vec![(family.word().to_owned(), HEAD)]].into_iter().chain(cells).collect());
     }
+    let outages = (0..grid.locks.len()).map(|row| vec![(grid.outage_text(row), Style::new())]);
+    block.push([vec![(OUTAGE.to_owned(), HEAD)]].into_iter().chain(outages).collect());
     if needed(block.iter()) > width {
-        block[0] = names(NAME_WIDTH);
+        block[0] = names(width.saturating_sub(needed(block[1..].iter()) + GAP).max(NAME_WIDTH));
     }
     draw(&block)
 }

@@ -101,6 +101,11 @@ pub(crate) fn groups(
 
 /// Sentences about cells and locks that the table alone would misrepresent.
 pub(crate) fn notes(tables: &[&GridTable]) -> Vec<String> {
+    doubts(tables).into_iter().chain(tables.iter().filter_map(|table| unequal_leases(table))).collect()
+}
+
+/// The notes without the one on leases. In a job, each lock meets faults that fit its own lease.
+pub(crate) fn doubts(tables: &[&GridTable]) -> Vec<String> {
     let cells = || tables.iter().flat_map(|table| table.cells());
     let mut notes = Vec::new();
     if cells().any(|(.., cell)| cell.doubt == Some(Doubt::NotSearched) && !cell.failures.is_empty()) {
@@ -122,7 +127,6 @@ pub(crate) fn notes(tables: &[&GridTable]) -> Vec<String> {
         let places = places.map(|(lock, column, _)| format!("{}/{}", column.scenario.id, lock.head.variant));
         notes.push(format!("A `{word}` has no target in {}.", some_of(places)));
     }
-    notes.extend(tables.iter().filter_map(|table| unequal_leases(table)));
     for lock in tables.iter().flat_map(|table| &table.locks) {
         if !lock.head.defects.is_empty() {
             notes.push(format!("{} has a bug on purpose: {}.", lock.name, list(&lock.head.defects)));

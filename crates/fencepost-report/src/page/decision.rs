@@ -3,6 +3,7 @@
 
 use super::format::{list, share, thousands};
 use super::recommendation::{LockResults, Requirement};
+use super::short_answer::ShortAnswer;
 use super::summary::{choices, status};
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::formatting::{escape_markdown, inline_code};
@@ -14,6 +15,19 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
     let report = ReportContext::of(loaded, sheets, None);
     let (command, runs, version) =
         (inline_code(&loaded.head.asked.command()), thousands(loaded.runs()), &loaded.head.version);
+    if let Some(answer) = ShortAnswer::of(&report)
+        && let Some(verdict) = &answer.verdict
+    {
+        return format!(
+            "# {}\n\n- Status: proposed\n- Evidence: {command}, fencepost {version}\n{}\n{}\
+             ## Confirmation\n\n\
+             `fencepost compare lock.toml` checks the margins in CI. The servers in these runs are models, and the report \
+             says what they leave out.\n",
+            escape_markdown(&verdict.headline),
+            loaded.verdict(None).remarks_in_markdown(),
+            answer.markdown("##")
+        );
+    }
     let status = status(loaded);
     let mut text = format!(
         "# Which distributed lock\n\n\
@@ -42,7 +56,7 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
     text +=
         &format!("\n## Decision outcome\n\n{}\n### Consequences\n\n", choices(&report, assumption_sentence));
     text + &format!(
-        "The assumptions above are now ours to keep: pauses, clocks, what survives a restart, and a resource \
+        "We have to keep what the chosen lock assumes: pauses, clocks, what survives a restart, and a resource \
          that checks.\n\n\
          ### Confirmation\n\n\
          {command} gives the same runs again. Counts are of stress runs, not a probability, and servers are \

@@ -2,6 +2,8 @@
 
 use crate::ci::RunVerdict;
 use crate::stored::missing_runs;
+use fencepost_advise::job::JobAnswer;
+use fencepost_advise::job::guard::GuardResult;
 use fencepost_check::measure::Measures;
 use fencepost_explore::grid::{Grid, RunHarms};
 use fencepost_sweep::store::{
@@ -29,6 +31,9 @@ pub struct LoadedRun {
     pub stories: Vec<(PathBuf, CaseHead)>,
     /// The failures by lock and scenario.
     pub grid: Grid,
+    /// `None` unless `compare` has made the run.
+    #[doc(hidden)]
+    pub answer: Option<JobAnswer>,
 }
 
 #[derive(Clone, Debug)]
@@ -67,7 +72,13 @@ impl LoadedRun {
         let (head, cases, stories) = (stored.head.clone(), stored.cases()?, stored.stories()?);
         let (rows, missing, torn) = (whole.rows, whole.missing, whole.torn);
         let grid = Grid::of(&head, &rows, harms);
-        Ok(LoadedRun { head, rows, missing, torn, measured, cases, stories, grid })
+        Ok(LoadedRun { head, rows, missing, torn, measured, cases, stories, grid, answer: stored.answer()? })
+    }
+
+    /// The verdict on a job file; `None` if the run has none.
+    #[doc(hidden)]
+    pub fn guard(&self) -> Option<&GuardResult> {
+        self.answer.as_ref()?.guard.as_ref()
     }
 
     /// Returns the diagram of a case as SVG, if it was stored.
@@ -118,6 +129,7 @@ impl LoadedRun {
         self.head.finished.iter().for_each(|end| swept.take_end(end));
         let not_repeated = self.head.finished.as_ref().map_or(&[][..], |end| &end.not_repeated);
         RunVerdict::of(&self.rows, not_repeated, &swept, baseline.map(|it| self.since(it)))
+            .with_guard(self.guard())
     }
 
     /// The number of runs that gave other events when they were repeated.

@@ -30,8 +30,8 @@ pub use contention::{CrowdSeries, contention_page};
 pub use data_sheets::DataSheets;
 pub use decision::decision;
 pub use loaded_run::LoadedRun;
-pub use short_answer::{short_answer, story_command};
-pub use summary::summary;
+pub use short_answer::{answer_line, short_answer, story_command};
+pub use summary::{job_summary, summary};
 
 use contest::Contest;
 use fencepost_explore::grid::GridTable;
@@ -95,7 +95,8 @@ impl<'a> ReportContext<'a> {
     }
 
     fn picks(&self, requirement: Requirement) -> Vec<&LockResults<'a>> {
-        recommendation::picks(requirement, &self.records)
+        let is_stopped = self.loaded.head.finished.as_ref().is_some_and(|end| end.stopped);
+        if is_stopped { Vec::new() } else { recommendation::picks(requirement, &self.records) }
     }
 }
 

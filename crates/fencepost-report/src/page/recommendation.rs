@@ -12,7 +12,7 @@ use super::format::{either, list, rounded, time};
 use crate::formatting::distinct;
 use crate::grid::safety::{Safety, evidence, extent, gap, is_stall};
 use fencepost_check::measure::{Death, Victim};
-use fencepost_explore::grid::{GridLock, GridTable, Harm};
+use fencepost_explore::grid::{Cell, Doubt, GridLock, GridTable, Harm};
 use fencepost_model::compat::LOCKS;
 use fencepost_model::property_name::{self, OPERATION_PROPERTIES};
 use fencepost_model::{Assumption, FaultImpact, FaultKind, Gate};
@@ -138,9 +138,7 @@ impl<'a> LockResults<'a> {
             anchor: one.anchor(),
             safety,
             gap: (safety == Safety::NotKnown).then(|| gap(table, one.lock)),
-            is_sound: is_sound(one.lock)
-                && !fails_by_itself
-                && !NOT_FOR_PRODUCTION.contains(&LOCKS.current(&one.head.lock)),
+            is_sound: is_sound(one.lock) && !fails_by_itself && is_for_production(&one.head.lock),
             cost: GrantCost::of(contest, one),
             libraries: sheet.map_or(&[], |sheet| (sheet.libraries)(&one.head.settings)),
             machines: sheet.map(|sheet| (sheet.machines)(&one.head.settings).len()),
@@ -191,6 +189,10 @@ impl<'a> LockResults<'a> {
     }
 }
 
+pub fn is_for_production(lock: &str) -> bool {
+    !NOT_FOR_PRODUCTION.contains(&LOCKS.current(lock))
+}
+
 fn is_sound(lock: &GridLock) -> bool {
     // Progress may fail in a few runs by chance, so 2 % are allowed.
     let stalls: u64 = lock.failures(Harm::Progress).filter(|it| is_stall(it)).map(|it| it.runs).sum();
@@ -198,7 +200,9 @@ fn is_sound(lock: &GridLock) -> bool {
     let has_run = lock.cells.iter().all(|cell| cell.as_ref().is_some_and(|cell| cell.runs > 0));
     let is_broken =
         Harm::all().flat_map(|harm| lock.failures(harm)).any(|failure| failure.is_inside_claims());
-    has_run && lock.varying.is_empty() && !gets_stuck && !is_broken
+    let lacks_verdict = |cell: &Cell| matches!(cell.doubt, Some(Doubt::Unclear(_) | Doubt::NoTarget));
+    let has_verdict = !lock.cells.iter().flatten().all(lacks_verdict);
+    has_run && has_verdict && lock.varying.is_empty() && !gets_stuck && !is_broken
 }
 
 /// The lock to recommend for a requirement, followed by its alternatives. Empty if no lock qualifies.
@@ -249,7 +253,9 @@ pub fn scope(table: &GridTable) -> String {
     let untried = either(usual.iter().filter(|(_, impacts)| !is_tried(impacts)).map(|(name, _)| name));
     let untried = if untried.is_empty() { untried } else { format!(" They say nothing about {untried}.") };
     let tried = list(kinds.iter().map(|kind| kind.facts().noun));
-    format!("These choices rest on the faults of these runs alone: {tried}.{untried}")
+    format!(
+        "These choices rest on the faults of these runs alone: {tried}.{untried} `fencepost compare` tries all usual faults, and mixes them."
+    )
 }
 
 /// Describes a failure at an outside provider that checks nothing, although the resource checks tokens. `None` if the runs

@@ -4,21 +4,38 @@ use super::format::{counted, list, thousands};
 use super::recommendation::{
     EXTERNAL_WORK, IDEMPOTENCY_ADVICE, LockResults, Requirement, provider_failure, scope,
 };
+use super::short_answer::ShortAnswer;
 use super::{DataSheets, LoadedRun, ReportContext};
-use crate::comparison::{NOTHING_IN_COMMON, change_in_words};
-use crate::formatting::{either, escape_markdown, inline_code, short_name};
+use crate::comparison::{NOTHING_IN_COMMON, change_in_words, margin_lines};
+use crate::formatting::{either, escape_markdown, inline_code, markdown_sentence, short_name};
 use crate::grid::{self, safety::Answer};
 use fencepost_explore::grid::Harm;
 use fencepost_sweep::RowStatus;
-use fencepost_sweep::store::quoted;
+use fencepost_sweep::store::{MarginTrend, quoted};
 use std::fmt::Write;
 
 /// The maximum number of results to list individually.
 const ROWS: usize = 20;
+const MODELS: &str = "Counts are of stress runs, not a probability; servers are models.\n";
+
+/// The answer of `compare` in Markdown; `None` for another run.
+#[doc(hidden)]
+pub fn job_summary(loaded: &LoadedRun, sheets: &DataSheets) -> Option<String> {
+    let answer = ShortAnswer::of(&ReportContext::of(loaded, sheets, None))?;
+    let headline = escape_markdown(&answer.verdict.as_ref()?.headline);
+    Some(format!(
+        "# {headline}\n{}\n{}{MODELS}",
+        loaded.verdict(None).remarks_in_markdown(),
+        answer.markdown("##")
+    ))
+}
 
 /// Writes the Markdown summary of a stored run. It has the grid, unexpected results, changes since the run `against`,
 /// and the locks to choose.
 pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>) -> String {
+    if let Some(text) = job_summary(loaded, sheets).filter(|_| against.is_none()) {
+        return text;
+    }
     let report = ReportContext::of(loaded, sheets, against);
     let bad = loaded.unexpected();
     let rows = counted(loaded.rows.len() as u64, "row");
@@ -60,7 +77,9 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
     }
     if let Some(baseline) = against {
         let comparison = loaded.since(baseline);
-        let (changed, worse) = (comparison.changes.len() as u64, comparison.worse().count());
+        let margins = margin_lines(&comparison);
+        let changed = (comparison.changes.len() + margins.len()) as u64;
+        let worse = comparison.worse().count() + comparison.margins(MarginTrend::Smaller).count();
         let _ = match comparison.compared {
             0 => writeln!(text, "**Against the baseline, {NOTHING_IN_COMMON}.**\n"),
             _ => writeln!(
@@ -70,6 +89,9 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
             ),
         };
         text.extend(baseline.incomplete().map(|why| format!("**The baseline is incomplete: {why}.**\n\n")));
+        text.extend(
+            margins.iter().take(ROWS).map(|(word, it)| format!("- {word}: {}\n", escape_markdown(it))),
+        );
         for change in comparison.worse().take(ROWS) {
             let row = escape_markdown(&format!("{}/{}", change.scenario, change.variant));
             let _ = writeln!(
@@ -80,10 +102,10 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
             );
         }
     }
-    if report.compared().is_some() {
+    if report.compared().is_some() && loaded.answer.is_none() {
         let _ = writeln!(text, "\n## Which lock\n\n{}", choices(&report, |_, _| String::new()));
     }
-    text + "Counts are of stress runs, not a probability; servers are models.\n"
+    text + MODELS
 }
 
 /// Lists the lock to take for each kind of work. `more` gives further sentences about a recommended lock.
@@ -97,7 +119,7 @@ pub(super) fn choices(
             None => writeln!(
                 text,
                 "- {question}: no recommendation, because {}.",
-                escape_markdown(&requirement.why_none(&report.records))
+                markdown_sentence(&requirement.why_none(&report.records))
             ),
             Some((pick, others)) => {
                 let others = either(others.iter().map(|it| escape_markdown(it.name)));

@@ -175,6 +175,7 @@ fn loaded_with(scenarios: &[&str], variants: &[usize], is_searched: bool) -> Loa
     let rows = counted.finish(false);
     let grid = Grid::of(&head, &rows, harms);
     LoadedRun {
+        answer: None,
         head,
         rows,
         missing: Vec::new(),

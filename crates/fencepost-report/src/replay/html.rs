@@ -1,4 +1,4 @@
-//! A replay as a self-contained HTML page. The result and the stepper come first.
+//! A replay as a self-contained HTML page. The result and its story come first, and then the stepper.
 
 use super::stepper::stepper;
 use super::steps::StepLimits;
@@ -16,9 +16,9 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
     let body = html! {
         main.story {
             (head(replayed))
+            section #account { h2 { "What happened" } (story(replayed)) }
             (stepper(&recorded_run::RecordedRun::of(replayed), limits, "Add `--all` to the command for every step."))
             noscript { (figure::first_screen(replayed)) p.note { "With JavaScript, you can step through this run." } }
-            section #account { h2 { "What happened" } (story(replayed)) }
             section #verdicts { h2 { "All results" } (verdicts(replayed)) }
             section #faults { h2 { "Injected faults" } (faults(replayed)) }
             section #repeat { h2 { "Run it again" } pre { "fencepost replay " (quoted(&replayed.called)) } }
@@ -54,7 +54,7 @@ fn story(replayed: &Replayed) -> Markup {
         @if sentences.is_empty() { p { "Nobody took the lock." } }
         ol.events { @for sentence in sentences { li { (format::sentence(&sentence)) } } }
         (super::commands_in_a_page(&recorded_run::RecordedRun::of(replayed)))
-        p.note { "The run covers " (replayed.result.ended_at.in_seconds()) " of simulated time." }
+        p.note { "The run covers " (replayed.result.ended_at.in_seconds()) " of simulated time. A " code { "probe" } " is a client that asks for the lock after the faults, to see whether it still works." }
     }
 }
 

@@ -4,7 +4,8 @@ use super::recorded_run::RecordedRun;
 use crate::paint::{BAD, GOOD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
-use fencepost_model::{Standing, Verdict, Violation, property_name};
+use fencepost_model::{Assumption, Fault, Quantity, Standing, Verdict, Violation, property_name};
+use fencepost_sim::FaultOutcome;
 use fencepost_sweep::Replayed;
 
 /// Returns a paragraph for each violation, and a line for every other kind of verdict.
@@ -48,12 +49,39 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Strin
         replayed.scenario.as_ref().is_some_and(|it| it.expect.is_always(property) && it.repeats_one_run());
     let why = match violation.standing {
         Standing::NotClaimed if is_required => "Why: this file requires the property".to_owned(),
-        ref standing => format!("Why: {}", sentence::standing(standing)),
+        ref standing => format!(
+            "Why: {}{}",
+            standstill(replayed, violation).unwrap_or_default(),
+            sentence::standing(standing)
+        ),
     };
     format!("{mark} {property} ({plain}), {}\n", expected(replayed, property, violation))
         + &wrapped("  ", "  ", &text, TEXT)
         + &wrapped("  ", "  ", &why, TEXT)
         + "\n"
+}
+
+/// Names the pause or the sleep in which a holder could neither renew nor finish, as the beginning of a sentence.
+pub(super) fn standstill(replayed: &Replayed, violation: &Violation) -> Option<String> {
+    let Standing::Outside(all) = &violation.standing else { return None };
+    let late = all
+        .iter()
+        .find(|it| matches!(it.assumption, Assumption::RenewalsGetThrough | Assumption::WorkWithinLease))?;
+    let (Quantity::Span(length), Quantity::Span(limit)) = (late.measured, late.limit) else { return None };
+    let client = |name: &str| name.split('.').next().map(str::to_owned);
+    replayed.plan.faults.iter().zip(&replayed.result.fault_outcomes).find_map(|(fault, outcome)| {
+        let FaultOutcome::Fired { at, target } = outcome else { return None };
+        let (state, hold) = match fault.what {
+            Fault::Suspend { hold, .. } => ("suspended", hold),
+            Fault::Pause { hold, .. } => ("paused", hold),
+            _ => return None,
+        };
+        let is_in_time =
+            *at <= violation.at && violation.at <= *at + hold + length.max(replayed.plan.workload.hold.max());
+        let is_cause =
+            is_in_time && hold >= length.saturating_sub(limit) && client(target) == client(&late.by);
+        is_cause.then(|| format!("{target} was {state} for {hold}, so "))
+    })
 }
 
 /// Says whether the scenario expects the violation.

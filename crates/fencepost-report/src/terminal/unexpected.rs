@@ -62,6 +62,7 @@ fn of_property(row: &Row, property: &PropertyTally, opinion: PropertyResult) -> 
             let (mark, runs) = (paint(BAD, "NEVER BROKE"), counted(row.tally.runs, "run"));
             format!("\n{mark} {}/{}: {name} ({plain})\n", row.scenario, row.variant)
                 + &format!("  The scenario expects this violation, but {runs} did not show it.\n")
+                + &wrapped("  ", "  ", &crate::ci::to_accept_mend(&row.called), TEXT)
         }
         PropertyResult::CheckerPanicked => {
             let Some((seed, message)) = &property.first_panic else { return String::new() };

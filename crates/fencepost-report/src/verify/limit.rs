@@ -5,7 +5,7 @@ use crate::assumption_cure::fault_and_cure;
 use crate::formatting::{distinct, in_words, list};
 use crate::replay::{StepLimits, fault_size, story_in_a_page};
 use fencepost_explore::harm_rank;
-use fencepost_model::property_name::plain_description;
+use fencepost_model::property_name::{BOUNDED_HOLD, plain_description};
 use fencepost_model::{Exceeded, Quantity, Span};
 use fencepost_sweep::Harm;
 use fencepost_verify::{Coverage, Limit};
@@ -40,6 +40,12 @@ impl LimitReport {
     pub(super) fn of(Limit { property, exceeded, plan, text, story }: &Limit) -> LimitReport {
         let run = text.clone().unwrap_or_else(|| serde_json::json!(plan).to_string());
         let picture = story.as_ref().map(|it| story_in_a_page(it, StepLimits::STORY)).unwrap_or_default();
+        if *property == BOUNDED_HOLD && exceeded.is_none() {
+            let [name, size, cure] =
+                ["hung-holder", "until it wakes", "limit the time of the work"].map(str::to_owned);
+            let limit = LimitReport::not_promised(property, "a hung holder".to_owned());
+            return LimitReport { name, run, picture, size, cure, ..limit };
+        }
         let Some(exceeded) = exceeded else {
             let (work, latency) = (in_words(plan.workload.hold.max()), in_words(plan.network.latency.max()));
             let sizes = plan.faults.iter().filter_map(|fault| fault_size(&fault.what));

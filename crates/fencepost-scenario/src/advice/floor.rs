@@ -7,6 +7,8 @@ use fencepost_model::{Hazard, Quantity};
 
 /// The keyword that requires the lock to tolerate any amount of a hazard.
 const HOLD: &str = "hold";
+/// The same in the words of `compare`.
+const SAFE: &str = "safe";
 
 /// The tolerance that the lock must have for one hazard.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -39,7 +41,7 @@ pub(super) fn keeps_lock(section: &Section<'_>, errors: &mut Diagnostics) -> Opt
     least(section, "keeps-lock", section.table.get("keeps-lock")?, errors)
 }
 
-fn least(
+pub(super) fn least(
     section: &Section<'_>,
     key: &str,
     value: &Value<'_>,
@@ -48,7 +50,7 @@ fn least(
     let takes = section.takes(key);
     let KeyType::Least(measure) = takes else { unreachable!("`{key}` of a floor takes {takes}") };
     let text = value.get_ref().as_str();
-    if text == Some(HOLD) {
+    if matches!(text, Some(HOLD | SAFE)) {
         return Some(LeastTolerance::Hold);
     }
     let is_word = text.is_some_and(|text| !text.contains(|letter: char| letter.is_ascii_digit()));
@@ -71,7 +73,7 @@ fn no_floor(
 ) -> Option<LeastTolerance> {
     let text = value.get_ref().as_str();
     let shown = text.map_or("this".to_owned(), words::quote);
-    let label = match text.and_then(|text| words::nearest(text, [HOLD])) {
+    let label = match text.and_then(|text| words::nearest(text, [HOLD, SAFE])) {
         Some(near) => format!("did you mean `{near}`?"),
         None => format!("not {takes}"),
     };

@@ -6,16 +6,17 @@
 
 mod environment;
 mod floor;
+mod job;
 mod replicas;
 mod sample;
 
 pub use environment::{ClockFigures, Environment, FailoverFigures, HoldFigures};
 pub use floor::{LeastTolerance, RequiredTolerance};
+pub use job::{JobFile, JobLock, JobNumbers, MarginFloor, is_job_file, parse_job};
 pub use sample::{LogSource, TimeSample};
 
 use crate::preset::{bare_number, library_unit};
-use crate::section::Section;
-use crate::{Diagnostics, Variant, Vocabulary, keys, toml_text, unused, variants, words};
+use crate::{Diagnostics, Variant, Vocabulary, words};
 use fencepost_model::{SettingValue, Settings, Span, UseCase};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -99,42 +100,14 @@ pub fn parse_advice(
     vocabulary: &Vocabulary,
     logs: &dyn Fn(&str) -> Result<Vec<u8>, String>,
 ) -> Result<Advice, Diagnostics> {
-    let document = toml_text::document(path, text, &toml_text::ADVICE)?;
-    let mut errors = Diagnostics::none(path, text);
-    let found = &mut errors;
-    let top = Section::open(&keys::ADVICE, document.get_ref(), 0..0, found);
-    let variant = variants::advised(&top, vocabulary, found);
-    let title = top.word("title", found).map(|word| word.text.to_owned());
-    let use_case = crate::workload::workload_name("workload", &top, vocabulary, found)
-        .and_then(|name| UseCase::of(&name));
-    let obeys_deadline = top.flag("obeys-deadline", found).unwrap_or(false);
-    let headroom = top.span("headroom", found);
-    let section = top.section("environment", found);
-    let environment =
-        section.map(|section| environment::environment(&section, logs, found)).unwrap_or_default();
-    let floor = top.section("floor", found);
-    let keeps_lock_floor = floor.as_ref().and_then(|section| floor::keeps_lock(section, found));
-    let floor = floor.map(|section| floor::floor(&section, found)).unwrap_or_default();
-    let Some(variant) = variant.filter(|_| errors.is_empty()) else { return Err(errors.sorted()) };
-    let use_case = if variant.is_semaphore() { Some(UseCase::Pool) } else { use_case };
-    let mut advice = Advice {
-        path: path.to_owned(),
-        title,
-        variant,
-        use_case,
-        obeys_deadline,
-        headroom,
-        environment,
-        floor,
-        keeps_lock_floor,
-        implied: None,
-        text: text.to_owned(),
-        lines: key_lines(text, "", document.get_ref()),
-    };
-    advice.implied = replicas::imply(&mut advice, vocabulary);
-    let line_of = |setting: &str| advice.line_of(&format!("settings.{setting}"));
-    advice.variant.unused = unused::of_lock(&advice.variant, vocabulary, text, &line_of);
-    Ok(advice)
+    let mut file = parse_job(path, text, vocabulary, logs)?;
+    match crate::keys::JOB_KEYS.into_iter().find(|key| file.lines.contains_key(*key)) {
+        None => Ok(file.locks.remove(0).advice),
+        Some(key) => {
+            let message = format!("`{key}` belongs to a job file");
+            Err(Diagnostics::of_file(path, "job-file", message, "run `fencepost compare` with this file"))
+        }
+    }
 }
 
 /// The line of every key in a table and its subtables, by dotted path. Each path begins with `prefix`.

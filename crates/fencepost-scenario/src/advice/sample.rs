@@ -40,6 +40,15 @@ pub struct LogSource {
     pub unused_keys: Vec<&'static str>,
 }
 
+impl TimeSample {
+    /// A sample of which only the largest value is known.
+    pub(super) fn up_to(max: Span) -> TimeSample {
+        let distribution = Distribution::from_quantiles(&[(0, Span::ZERO), (crate::quantiles::WHOLE, max)])
+            .expect("the points ascend");
+        TimeSample { distribution, points: vec![("max", max)], max, over: None, count: None, from: None }
+    }
+}
+
 pub(super) fn sample(name: &str, section: &Section<'_>, errors: &mut Diagnostics) -> Option<TimeSample> {
     let bounds = 0..=i64::try_from(LONGEST.0).unwrap_or(i64::MAX);
     let over = section.span("over", errors);

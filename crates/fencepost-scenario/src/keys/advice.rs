@@ -1,7 +1,7 @@
 //! Defines the tables of advice files.
 
 use super::KeyType::{
-    Count, DistributionPoint, Files, Flag, Least, Lock, Ppm, Settings, Table, Text, Time, Word,
+    Count, DistributionPoint, Files, Flag, Least, Lock, Ppm, Settings, Table, TableByName, Text, Time, Word,
 };
 use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
 use super::{
@@ -20,21 +20,11 @@ pub const ADVICE: TableSpec = TableSpec {
             "the version of the file format",
         ),
         key("title", Text, ABSENT, "the purpose of the lock, in a few words"),
-        key("lock", Lock, REQUIRED, "the lock, or the preset of a library with its options"),
-        key("settings", Settings, "the lock's defaults", "settings of the lock"),
-        key(
-            "gate",
-            Word(WordKind::Gate),
-            "none",
-            "the check that the protected resource makes before it accepts a write",
-        ),
-        key(
-            "provider",
-            Word(WordKind::ProviderGate),
-            ABSENT,
-            "the check of an outside provider, such as a payment service, that owners call before they write",
-        ),
-        key("commit", Word(WordKind::Commit), "at-once", "when an owner commits its writes"),
+        key("lock", Lock, "required without `variant`", LOCK_OR_PRESET),
+        SETTINGS_OF_LOCK,
+        GATE_OF_LOCK,
+        PROVIDER_OF_LOCK,
+        COMMIT_OF_LOCK,
         key(
             "workload",
             Word(WordKind::Workload),
@@ -54,7 +44,71 @@ pub const ADVICE: TableSpec = TableSpec {
             "headroom that you want beyond the largest value that you have seen",
         ),
         key("environment", Table(&ENVIRONMENT), ABSENT, "figures from your production environment"),
-        key("floor", Table(&FLOOR), ABSENT, "tolerances that a change of settings must not reduce"),
+        FLOOR_OF_LOCK,
+        key("job", Table(&JOB), ABSENT, "the numbers that `compare` also takes as options"),
+        key("variant", TableByName(&JOB_VARIANT), ABSENT, "several locks for `compare`, in place of `lock`"),
+    ],
+};
+
+const LOCK_OR_PRESET: &str = "the lock, or the preset of a library with its options";
+const SETTINGS_OF_LOCK: KeySpec = key("settings", Settings, "the lock's defaults", "settings of the lock");
+const GATE_OF_LOCK: KeySpec = key(
+    "gate",
+    Word(WordKind::Gate),
+    "none",
+    "the check that the protected resource makes before it accepts a write",
+);
+const PROVIDER_OF_LOCK: KeySpec = key(
+    "provider",
+    Word(WordKind::ProviderGate),
+    ABSENT,
+    "the check of an outside provider, such as a payment service, that owners call before they write",
+);
+const COMMIT_OF_LOCK: KeySpec =
+    key("commit", Word(WordKind::Commit), "at-once", "when an owner commits its writes");
+const FLOOR_OF_LOCK: KeySpec =
+    key("floor", Table(&FLOOR), ABSENT, "tolerances that a change of settings must not reduce");
+
+pub const JOB_VARIANT: TableSpec = TableSpec {
+    name: "a variant of a job",
+    about: "One of several locks for the same job, under `[variant.NAME]`.",
+    keys: &[
+        key("lock", Lock, REQUIRED, LOCK_OR_PRESET),
+        SETTINGS_OF_LOCK,
+        GATE_OF_LOCK,
+        PROVIDER_OF_LOCK,
+        COMMIT_OF_LOCK,
+        FLOOR_OF_LOCK,
+    ],
+};
+
+/// The keys that make an advice file a job file.
+pub const JOB_KEYS: [&str; 5] = ["job", "variant", "floor.data", "floor.two-holders", "floor.outage"];
+
+/// The range of a job's times, in a file and on the command line.
+pub const JOB_TIMES: std::ops::RangeInclusive<Span> = Span::from_micros(10)..=Span::from_secs(24 * 3_600);
+const JOB_TIME: KeyType = Time { min: *JOB_TIMES.start(), max: *JOB_TIMES.end() };
+
+pub const JOB: TableSpec = TableSpec {
+    name: "[job]",
+    about: "The numbers of your job. They apply to every lock of the file.",
+    keys: &[
+        key("lease", JOB_TIME, "the lock's own", "length of the lease"),
+        key("work", JOB_TIME, "the longest of `holds`, or 15 % of the lease", "longest work under the lock"),
+        key("renew", JOB_TIME, "the lock's own", "time between two renewals in the background"),
+        key(
+            "servers",
+            Count { min: 1, max: 1_000 },
+            "the lock's own",
+            "number of servers, including replicas",
+        ),
+        key(
+            "latency",
+            JOB_TIME,
+            "half of `round-trip`, or 20ms",
+            "longest time that a message travels one way",
+        ),
+        key("write-timeout", JOB_TIME, "1s", "time after which a holder gives up a write to the data"),
     ],
 };
 
@@ -188,9 +242,35 @@ pub const FLOOR: TableSpec = TableSpec {
             ABSENT,
             "the longest time until a dead holder's lock is free again; `hold` means that it has to become free at all",
         ),
+        key("data", Table(&MARGINS), ABSENT, "for `compare`: the faults that must not damage the data"),
+        key(
+            "two-holders",
+            Table(&MARGINS),
+            ABSENT,
+            "for `compare`: the faults that must not let two clients hold the lock",
+        ),
+        key("outage", ANY_TIME, ABSENT, "for `compare`: the longest time in which nobody may get the lock"),
+    ],
+};
+
+pub const MARGINS: TableSpec = TableSpec {
+    name: "margins",
+    about: "The largest fault in each column of `compare` that must do no harm. `safe` means any size, and `0s` accepts the harm.",
+    keys: &[
+        key("crash", TIME, ABSENT, "the time for which a holder or a server is down"),
+        key(
+            "partition",
+            TIME,
+            ABSENT,
+            "the time for which clients and the lock's servers are cut off from each other",
+        ),
+        key("late-write", TIME, ABSENT, "the time for which a holder is cut off from the data too"),
+        key("clock-skew", TIME, ABSENT, "the error of a clock"),
+        key("pause", TIME, ABSENT, "the time for which a holder or a server stops"),
+        key("other-faults", TIME, ABSENT, "a failover while replication lags"),
     ],
 };
 
 /// All tables of advice files, in the order in which the documentation explains them.
 pub const ADVICE_TABLES: &[TableSpec] =
-    &[ADVICE, ENVIRONMENT, PAUSES, SAMPLE, CLOCK_FIGURES, FAILOVER, HOLDS, FLOOR];
+    &[ADVICE, ENVIRONMENT, PAUSES, SAMPLE, CLOCK_FIGURES, FAILOVER, HOLDS, FLOOR, MARGINS, JOB, JOB_VARIANT];

@@ -113,7 +113,7 @@ impl WordKind {
             WordKind::Workload => "a workload",
             WordKind::Property => "a property",
             WordKind::Gate => "a gate",
-            WordKind::ProviderGate => "a gate, but for `if-version`",
+            WordKind::ProviderGate => "a gate, but for `if-version` and `same-transaction`",
             WordKind::Commit => "`at-once`, `before-release` or `after-release`",
             WordKind::Defect => "a defect",
             WordKind::Target => "a target, or a list",

@@ -227,6 +227,7 @@ pub const EXPECT: TableSpec = TableSpec {
         ),
         key("broken", WordsByVariant, "none", "must break in at least one run"),
         key("may-break", WordsByVariant, "none", "may break"),
+        key("accept-margin", ANY_TIME, ABSENT, "with `--grid --against`, a margin may shrink down to this"),
     ],
 };
 

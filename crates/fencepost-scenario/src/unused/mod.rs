@@ -107,7 +107,11 @@ fn of_work(scenario: &Scenario, variant: &Variant, file: Document<'_>) -> Vec<Un
     let no_data = "the workload `pool` reads and writes nothing";
     let rules = [
         (work.takes < 2, of_workload("ordered"), "no owner `takes` several locks"),
-        (!features.deadline, of_workload("obeys-deadline"), "the lock tells its owner no deadline"),
+        (
+            !features.deadline && work.obeys_deadline,
+            of_workload("obeys-deadline"),
+            "the lock tells its owner no deadline",
+        ),
         (touches_no_data, of_workload("resource-timeout"), no_data),
         (touches_no_data, of_variant("gate"), no_data),
         (touches_no_data, of_variant("provider"), no_data),

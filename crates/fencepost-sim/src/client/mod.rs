@@ -9,4 +9,5 @@ mod request;
 pub use dedicated_connection::DedicatedConnection;
 pub(crate) use env::{Shared, Task};
 pub use env::{SimEnv, SimTask};
+pub use observed::label_of;
 pub(crate) use recovery::recover;

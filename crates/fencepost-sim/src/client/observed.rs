@@ -189,7 +189,8 @@ impl ObservedEnv for SimEnv {
 }
 
 /// The names of an operation's request and of its answer.
-const fn label_of(operation: ResourceOperation) -> MessageLabel {
+#[doc(hidden)]
+pub const fn label_of(operation: ResourceOperation) -> MessageLabel {
     match operation {
         ResourceOperation::Read => MessageLabel { ask: "read", answer: "read-reply" },
         ResourceOperation::Write { .. } => MessageLabel { ask: "write", answer: "write-reply" },

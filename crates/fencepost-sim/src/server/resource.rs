@@ -115,23 +115,30 @@ impl Server for ResourceServer {
     }
 }
 
-/// Reports the gate's decision and sends the answer. A repeat of an earlier answer is not reported.
 fn decide(world: &mut ServerContext<'_>, from: &ReplyTo, request: ResourceRequest, result: ResourceResult) {
-    if let Some(Decision { access, accepted }) = result.decided
-        && let Some(cause) = world.cause()
-        && let Some(tag) = cause.tag
-    {
-        let event = ResourceEvent::Decided {
-            tag,
-            tenure: cause.tenure.expect("only lock holders send requests to the resource"),
-            lock: request.lock,
-            access,
-            token: request.token,
-            sequence: request.sequence,
-            accepted,
-            sent: cause.sent.expect("every request has a send time"),
-        };
-        world.emit(EventKind::Resource(event));
-    }
+    world.report_access(request, result);
     world.reply_without_effect(from, result.reply);
+}
+
+impl ServerContext<'_> {
+    /// Reports the gate's decision about the protected data. A repeat of an earlier answer is not reported.
+    #[doc(hidden)]
+    pub fn report_access(&mut self, request: ResourceRequest, result: ResourceResult) {
+        if let Some(Decision { access, accepted }) = result.decided
+            && let Some(cause) = self.cause()
+            && let Some(tag) = cause.tag
+        {
+            let event = ResourceEvent::Decided {
+                tag,
+                tenure: cause.tenure.expect("only lock holders send requests to the resource"),
+                lock: request.lock,
+                access,
+                token: request.token,
+                sequence: request.sequence,
+                accepted,
+                sent: cause.sent.expect("every request has a send time"),
+            };
+            self.emit(EventKind::Resource(event));
+        }
+    }
 }

@@ -8,6 +8,7 @@ pub mod named_locks;
 #[doc(hidden)]
 pub mod origin;
 pub(crate) mod scenario_index;
+pub mod usual_names;
 
 use crate::catalogue::{COMPARISON, PATTERNS};
 use crate::selection::scenario_index::{SCENARIO_FOLDER, is_in_folder, scenario_files_in};

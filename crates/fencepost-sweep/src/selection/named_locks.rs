@@ -1,20 +1,25 @@
 //! Finds the locks that a word on the command line names, for the commands that need no scenario.
 
+use super::usual_names::own_name;
 use super::{RunRequest, Selection};
 use crate::{Catalogue, Refused, ScenarioIndex};
 use fencepost_scenario::{Scenario, Variant, parse};
 
 /// Finds a lock, a row of the grid, a preset or a real system by its name, or else the variants of scenarios.
 pub fn resolve(catalogue: &Catalogue, index: &ScenarioIndex, what: &str) -> Result<Selection, Refused> {
+    let selected = |variant: Variant| {
+        Ok(Selection::of(alone(catalogue, &variant)?, &variant.name).expect("the scenario has this variant"))
+    };
     if let Some(variant) = variant_named(catalogue, what) {
-        return Ok(
-            Selection::of(alone(catalogue, &variant)?, &variant.name).expect("the scenario has this variant")
-        );
+        return selected(variant);
     }
     let is_word = !what.contains(['/', '\\', '.']) && index.sources().iter().all(|source| source.id != what);
-    Selection::resolve(catalogue, index, &RunRequest::of(&[what])).map_err(|refused| match refused {
-        Refused::Bad { .. } if is_word => catalogue.unknown_lock("lock, preset or scenario", what),
-        other => other,
+    Selection::resolve(catalogue, index, &RunRequest::of(&[what])).or_else(|refused| match refused {
+        Refused::Bad { .. } if is_word => match variant_named(catalogue, &own_name(what)) {
+            Some(variant) => selected(variant),
+            None => Err(catalogue.unknown_lock("lock, preset or scenario", &own_name(what))),
+        },
+        other => Err(other),
     })
 }
 

@@ -7,7 +7,7 @@
 //! but not judged, because any small change to the simulation shifts it.
 
 use super::count::{StoredProperty, StoredRow};
-use super::is_safety;
+use super::{MarginChange, MarginTrend, RowChanges, is_safety};
 use crate::{Harm, Partition, StandingKind};
 use fencepost_model::compat::{LOCKS, NEWER_PROPERTIES, SCENARIOS};
 use fencepost_model::partition::row_digest;
@@ -45,6 +45,8 @@ pub enum ChangeKind {
     Better(BreakLevel, BreakLevel),
     /// The severity is not known to have changed, but a different number of runs broke the property.
     Moved,
+    /// The property now breaks outside the claims, and the scenario was changed to allow that.
+    Accepted,
 }
 
 /// The differences between the results of an older and a newer sweep.
@@ -60,6 +62,8 @@ pub struct Comparison {
     pub edited: Vec<String>,
     /// The number of scenario variants that both sweeps ran with the same seed, or both searched.
     pub compared: u64,
+    /// The scenario variants whose settings, margins or outages have changed.
+    pub rows: Vec<RowChanges>,
 }
 
 impl Comparison {
@@ -88,8 +92,11 @@ impl Comparison {
             comparison.changes.extend(row.properties.iter().filter_map(|property| {
                 let in_runs = change(older, row, property, parts);
                 let is_worse = in_runs.as_ref().is_some_and(|it| matches!(it.kind, ChangeKind::Worse(..)));
-                worse_in_search(older, row, property).filter(|_| !is_worse).or(in_runs)
+                let change = worse_in_search(older, row, property).filter(|_| !is_worse).or(in_runs)?;
+                let kind = if is_accepted(&change, older, row) { ChangeKind::Accepted } else { change.kind };
+                Some(PropertyChange { kind, ..change })
             }));
+            comparison.rows.extend(RowChanges::of(older, row));
         }
         let gone = before.iter().filter(|row| has_runs(row) && same_variant(now, row).is_none());
         comparison.gone = gone.map(name).collect();
@@ -99,6 +106,21 @@ impl Comparison {
     pub fn worse(&self) -> impl Iterator<Item = &PropertyChange> {
         self.changes.iter().filter(|change| change.is_worse())
     }
+
+    #[doc(hidden)]
+    pub fn margins(&self, trend: MarginTrend) -> impl Iterator<Item = (&RowChanges, &MarginChange)> {
+        let all = self.rows.iter().flat_map(|row| row.margins.iter().map(move |margin| (row, margin)));
+        all.filter(move |(_, margin)| margin.trend == trend)
+    }
+}
+
+fn is_accepted(change: &PropertyChange, before: &StoredRow, now: &StoredRow) -> bool {
+    let allows = |row: &StoredRow| {
+        row.head.expect.broken.contains(&change.property)
+            || row.head.expect.may_break.contains(&change.property)
+    };
+    let is_new_limit = change.is_worse() && matches!(change.kind, ChangeKind::Worse(_, BreakLevel::Outside));
+    is_new_limit && allows(now) && !allows(before) && !now.head.expect.ask
 }
 
 impl PropertyChange {

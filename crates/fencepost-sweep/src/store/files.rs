@@ -7,6 +7,7 @@
 //!   cases/<scenario>.<variant>.<seed>/
 //!                a first violation, complete in itself: see [`CaseHead`]
 //!   search.json  with `--grid`: a [`StoredSearch`](super::StoredSearch) for each row
+//!   answer.json  from `compare`: the cures, what sets each margin, and the verdict on a job file
 //!   stories/<scenario>.<variant>/
 //!                the worst violation that the search found, in the form of a case
 //! ```
@@ -172,6 +173,9 @@ pub struct StoredExpect {
     /// The properties that the grid's search must not break, even outside the lock's claims.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub required_in_search: Vec<String>,
+    /// The size down to which a margin may shrink since an earlier run; `None` if it may not shrink.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub accepted_margin: Option<Span>,
     /// Conditions that must occur in at least one run.
     pub sometimes: Vec<String>,
     /// The 1-based line of the scenario file that names each property or `sometimes` condition.

@@ -166,6 +166,7 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
         unasked: expect.unasked_of(variant).iter().map(|word| (*word).to_owned()).collect(),
         ask: false,
         required_in_search: Vec::new(),
+        accepted_margin: expect.accepted_margin,
         sometimes: expect.sometimes.clone(),
         lines: judged.iter().map(line).chain(expect.sometimes.iter().map(sight)).collect(),
     }

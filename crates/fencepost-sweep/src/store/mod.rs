@@ -13,6 +13,7 @@ mod merge;
 mod parts;
 mod prune;
 mod read;
+mod row_changes;
 mod run_line;
 mod searches;
 mod text_renderer;
@@ -35,6 +36,7 @@ pub use prune::{KEEP, KeepReason, Pruning, pruning};
 #[doc(hidden)]
 pub use read::case_head;
 pub use read::{CountedSweep, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep};
+pub use row_changes::{MarginChange, MarginTrend, RowChanges, SettingChange, is_longer_outage};
 pub use searches::{StoredMargin, StoredSearch};
 pub use text_renderer::TextRenderer;
 pub use write::{MeasurementScope, Store};

@@ -6,12 +6,14 @@ use super::read::{StoredSweep, versioned};
 use super::write::{Store, json, write_atomically};
 use crate::refused::cannot_read;
 use crate::{Harm, Refused};
-use fencepost_model::{Assumption, Roster, Violation};
+use fencepost_model::{Assumption, Roster, Span, Violation};
+use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 const SEARCH_FILE: &str = "search.json";
+const ANSWER_FILE: &str = "answer.json";
 /// The subfolder with the search's stories. Each is a folder like those of cases.
 pub(super) const STORIES: &str = "stories";
 
@@ -32,6 +34,9 @@ pub struct StoredSearch {
     /// The margin of each harm that was done, the worst first. Empty up to format 5.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub margins: Vec<StoredMargin>,
+    /// The longest outage in any of its runs. `None` up to format 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub longest_outage: Option<Span>,
 }
 
 /// The size of a fault from which a scenario variant breaks. Sizes are nanoseconds, or parts per million for a drift.
@@ -65,6 +70,26 @@ impl StoredMargin {
         Harm::of_property(&self.property)
     }
 
+    /// The size up to which every fault is harmless. Zero if even the smallest does the harm.
+    #[doc(hidden)]
+    pub fn tolerated(&self) -> u64 {
+        self.safe.filter(|safe| Some(*safe) < self.breaks).unwrap_or(0)
+    }
+
+    /// Whether this margin is smaller than `other` by more than the precision of the search, which is 5 %. The search for
+    /// `other` had faults up to `tried`.
+    #[doc(hidden)]
+    pub fn is_below(&self, other: &StoredMargin, tried: Span) -> bool {
+        let ((faults, ..), (other_faults, ..)) = (self.rank(), other.rank());
+        let (size, other_size) = (self.tolerated(), other.tolerated());
+        if faults != other_faults {
+            return faults < other_faults && size < tried.0.max(1);
+        }
+        // A margin has two digits, so the true size may be up to a tenth larger.
+        let largest_true_size = other.breaks.unwrap_or(0).min(other_size + other_size / 10);
+        size < other_size && size < largest_true_size - largest_true_size / 20
+    }
+
     /// A key that puts the margin first that protects least.
     #[doc(hidden)]
     pub fn rank(&self) -> (u64, u8, u64) {
@@ -83,7 +108,19 @@ struct SearchFile {
     searches: Vec<StoredSearch>,
 }
 
+#[derive(Serialize, Deserialize)]
+struct AnswerFile<T> {
+    format: u32,
+    answer: T,
+}
+
 impl Store {
+    /// Stores what `compare` has found beyond the grid.
+    #[doc(hidden)]
+    pub fn store_answer(&self, answer: &impl Serialize) -> Result<(), Refused> {
+        write_atomically(&self.dir.join(ANSWER_FILE), &json(&AnswerFile { format: STORE_FORMAT, answer }))
+    }
+
     /// A violation that a search has found, with its sentences.
     #[doc(hidden)]
     pub fn violation(&self, property: &str, violation: &Violation, roster: &Roster) -> StoredViolation {
@@ -104,10 +141,20 @@ pub(super) fn write_searches(dir: &Path, searches: Vec<StoredSearch>) -> Result<
 impl StoredSweep {
     /// The results of the grid's search; empty if there was none.
     pub fn searches(&self) -> Result<Vec<StoredSearch>, Refused> {
-        let path = self.dir.join(SEARCH_FILE);
+        Ok(self.optional::<SearchFile>(SEARCH_FILE)?.map(|file| file.searches).unwrap_or_default())
+    }
+
+    /// The value of [`Store::store_answer`]; `None` if the run has none.
+    #[doc(hidden)]
+    pub fn answer<T: DeserializeOwned>(&self) -> Result<Option<T>, Refused> {
+        Ok(self.optional::<AnswerFile<T>>(ANSWER_FILE)?.map(|file| file.answer))
+    }
+
+    fn optional<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Refused> {
+        let path = self.dir.join(name);
         match std::fs::read_to_string(&path) {
-            Ok(text) => Ok(versioned::<SearchFile>(&path, &text)?.searches),
-            Err(error) if error.kind() == ErrorKind::NotFound => Ok(Vec::new()),
+            Ok(text) => versioned(&path, &text).map(Some),
+            Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
             Err(error) => Err(cannot_read(&path, &error)),
         }
     }

@@ -3,6 +3,7 @@
 use super::new::schema_line;
 use super::shared_args::ExecutionArgs;
 use super::{Outcome, index, outcome};
+use crate::job_file::LoadedJob;
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, is_stdout, save, save_and_say};
 use crate::progress::ProgressLine;
@@ -18,11 +19,10 @@ use fencepost_explore::{ViolationSignature, replay, shrink_found};
 use fencepost_model::Hazard;
 use fencepost_report::advice::{self as report, PageExtras};
 use fencepost_report::shrunk;
-use fencepost_scenario::{Advice, parse_advice};
-use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, StopFlag, TextFile};
-use flate2::bufread::MultiGzDecoder;
-use std::fs::{self, File};
-use std::io::{self, BufRead, BufReader, Read};
+use fencepost_scenario::Advice;
+use fencepost_scenario::keys::JOB_KEYS;
+use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, StopFlag};
+use std::fs;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
@@ -97,6 +97,11 @@ impl<'a> AdviseCommand<'a> {
     ) -> Result<AdviseCommand<'a>, ReplayError> {
         check_writable(&[args.html.as_deref()])?;
         let advice = read(catalogue, &args.file)?;
+        let has_margins =
+            JOB_KEYS.iter().any(|key| key.starts_with("floor") && advice.line_of(key).is_some());
+        if args.gate && has_margins {
+            return Err(for_compare(&args.file, "floors that `advise --gate` does not check").into());
+        }
         let old = args.against.as_deref().map(|old| read(catalogue, old)).transpose()?;
         let options = args.execution.advise_options()?;
         Ok(AdviseCommand { catalogue, args, advice, old, options, stop: supervision.stop_on_ctrl_c() })
@@ -228,24 +233,21 @@ fn hazard_of(word: &str) -> Result<Hazard, Refused> {
     Hazard::of(word).ok_or_else(|| Refused::not_among(["hazard", "hazards"], word, names))
 }
 
-/// Reads an advice file, and the log files that it names relative to its folder.
+/// Reads an advice file, or a job file that has one lock.
 pub(super) fn read(catalogue: &Catalogue, path: &Path) -> Result<Advice, Refused> {
-    let help = "name an advice file; `fencepost new advice` writes one to start from";
-    let text = TextFile::ADVICE.read(path).map_err(|error| Refused::unreadable(path, error, help))?;
-    let folder = path.parent().map(Path::to_path_buf).unwrap_or_default();
-    let log = |name: &str| {
-        let log = TextFile::LOG.read_through(&folder.join(name), unpacked);
-        log.map(String::into_bytes).map_err(|error| error.to_string())
-    };
-    parse_advice(&path.display().to_string(), &text, &catalogue.vocabulary(), &log).map_err(Refused::from)
+    let LoadedJob { mut file, notes, .. } = LoadedJob::read(catalogue, path)?;
+    if file.locks.len() > 1 {
+        return Err(for_compare(path, "several locks"));
+    }
+    let unused =
+        file.numbers.write_timeout.map(|_| "only `fencepost compare` uses `job.write-timeout`".to_owned());
+    notes.iter().chain(&unused).for_each(|note| print_stderr(&format!("note: {note}\n")));
+    Ok(file.locks.remove(0).advice)
 }
 
-/// Decompresses a log if it begins like a gzip file, as rotated logs do.
-fn unpacked(file: File) -> io::Result<Box<dyn Read>> {
-    let mut file = BufReader::new(file);
-    Ok(if file.fill_buf()?.starts_with(&[0x1f, 0x8b]) {
-        Box::new(MultiGzDecoder::new(file))
-    } else {
-        Box::new(file)
-    })
+fn for_compare(path: &Path, what: &str) -> Refused {
+    Refused::bad(
+        format!("`{}` has {what}", path.display()),
+        format!("run `fencepost compare {}`", quoted_path(path)),
+    )
 }

@@ -1,20 +1,20 @@
 //! `fencepost compare`: compares locks for a job, or the user's lock with a built-in one on the same plans.
 
 use super::run::args::{RunArgs, RunFormat};
-use super::run::{JobSuite, run_job};
+use super::run::{GuardArgs, JobSuite, run_job};
 use super::shared_args::{ExecutionArgs, JobArgs, runtime, time_of_job};
 use super::{Outcome, index};
+use crate::job_file::is_job;
 use crate::output::print;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use clap::Args;
 use fencepost_explore::ComparedLocks;
-use fencepost_explore::job::Job;
+use fencepost_explore::job::{Job, named_variants};
 use fencepost_model::Span;
-use fencepost_report::job_remarks::job_remarks;
 use fencepost_report::lock_comparison;
 use fencepost_sweep::{Catalogue, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 /// The number of runs of each lock in each scenario variant.
 const RUNS: u64 = 30;
@@ -24,8 +24,8 @@ const FOUR_LOCKS: [&str; 4] = ["redis", "redlock", "quorum", "raft"];
 
 #[derive(Debug, Args)]
 pub(crate) struct CompareArgs {
-    /// Locks, library presets, system files, or scenarios whose variants to take [default: redis, redlock, quorum and
-    /// raft]. Your own lock alone is compared with the shipped one on the same servers
+    /// Locks, libraries, one job file, system files, or scenarios whose variants to take [default: redis, redlock,
+    /// quorum and raft]. Your own lock alone is compared with the shipped one on the same servers
     #[arg(value_delimiter = ',')]
     pub locks: Vec<String>,
     /// The spelling of `run`, which `cargo grid` passes on
@@ -36,6 +36,8 @@ pub(crate) struct CompareArgs {
     /// Time after which a holder gives up a write to the data [default: 1s]
     #[arg(long, value_name = "TIME", value_parser = time_of_job)]
     pub write_timeout: Option<Span>,
+    #[command(flatten)]
+    pub guard: GuardArgs,
     /// Show only where your own lock is worse than this shipped one
     #[arg(long = "with", value_name = "LOCK")]
     pub reference: Option<String>,
@@ -48,7 +50,10 @@ pub(crate) struct CompareArgs {
     /// Write the page to this file [default: `index.html` next to the stored run]
     #[arg(long, value_name = "FILE")]
     pub html: Option<PathBuf>,
-    /// Store the run and its scenarios in this folder [default: a new one in `reports`]
+    /// Also write the results as JUnit
+    #[arg(long, value_name = "FILE")]
+    pub junit: Option<PathBuf>,
+    /// Store the run, its scenarios and its job file in this folder [default: a new one in `reports`]
     #[arg(long, value_name = "DIR")]
     pub out: Option<PathBuf>,
     #[command(flatten)]
@@ -67,8 +72,9 @@ impl CompareArgs {
 pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Outcome {
     let (names, own) = (args.names(), Vec::from_iter(catalogue.external_locks()));
     let job = Job { write_timeout: args.write_timeout, ..args.job.job() };
-    let wants_page = args.format.is_some() || args.html.is_some() || args.out.is_some();
-    let is_for_job = names.len() > 1 || job != Job::default() || wants_page;
+    let wants_page =
+        args.format.is_some() || args.html.is_some() || args.out.is_some() || args.junit.is_some();
+    let is_for_job = names.len() > 1 || job != Job::default() || wants_page || args.guard.is_used();
     if args.reference.is_some() && is_for_job {
         let message = "`--with` takes one lock of your own, and neither the numbers of a job nor an output";
         return Err(Refused::bad(message, "name all locks without `--with`").into());
@@ -78,16 +84,36 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     {
         return Ok(show_differences(catalogue, args, supervision)?);
     }
-    let names = if names.is_empty() { [&own[..], &FOUR_LOCKS].concat() } else { names };
-    let (locks, notes) = job.locks(catalogue, &index(catalogue)?, &names)?;
-    let suite = JobSuite {
-        scenarios: job.scenarios(&locks, &catalogue.vocabulary()),
-        remarks: job_remarks(catalogue, &job, &locks, &notes),
+    let suite = match names.iter().map(Path::new).find(|name| is_job(name)) {
+        Some(file) if names.len() == 1 && job == Job::default() => {
+            JobSuite::of_file(catalogue, file, &args.guard)?
+        }
+        Some(file) => {
+            let message =
+                format!("`{}` is a job file, so it names all locks and numbers itself", file.display());
+            return Err(
+                Refused::bad(message, "write the others into it, under `[variant.NAME]` or `[job]`").into()
+            );
+        }
+        None => {
+            let usual = [&own[..], &FOUR_LOCKS].concat();
+            let locks = named_variants(
+                catalogue,
+                &index(catalogue)?,
+                if names.is_empty() { &usual } else { &names },
+            )?;
+            if args.guard.is_used() {
+                let help = "`fencepost compare LOCK --out job` writes one to `job/lock.toml`";
+                return Err(Refused::bad("`--against` and `--accept` need a job file", help).into());
+            }
+            JobSuite::of_locks(catalogue, &locks, job, !names.is_empty())?
+        }
     };
     let run = RunArgs {
         seeds: args.seeds,
         format: args.format,
         html: args.html.clone(),
+        junit: args.junit.clone(),
         out: args.out.clone(),
         execution: args.execution.clone(),
         verbose: args.verbose,

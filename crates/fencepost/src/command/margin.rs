@@ -9,7 +9,7 @@ use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
 use fencepost_explore::ScenarioDraft;
-use fencepost_explore::job::{Job, WORK_ALONE};
+use fencepost_explore::job::{Job, JobRow, WORK_ALONE, job_scenarios};
 use fencepost_explore::margin::{
     Axis, MarginOptions, MarginProgress, PropertyThreshold, ThresholdPattern, margin as measure, rates,
 };
@@ -93,7 +93,7 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
 /// The lock with the work that `compare` gives it by default.
 fn ordinary_work(catalogue: &Catalogue, lock: Variant) -> Result<Selection, Refused> {
     let (vocabulary, name, lease) = (catalogue.vocabulary(), lock.name.clone(), lock.lease());
-    let all = Job::default().scenarios(&[lock], &vocabulary);
+    let all = job_scenarios(&[JobRow { job: Job::default(), lock, cure_of: None }], &vocabulary);
     let file = all.iter().find(|it| it.id == WORK_ALONE).expect("every job has this scenario");
     let scenario = parse(file.id, &name, &file.text, &vocabulary)?;
     let lease = lease.map_or("no lease".to_owned(), |it| format!("a lease of {it}"));

@@ -63,7 +63,7 @@ pub(crate) enum Command {
     Advise(advise::AdviseArgs),
     /// Compare changes that could make your lock safe
     Remedies(remedies::RemediesArgs),
-    /// Compare locks for your lease and work, without a file
+    /// Find the limits of your lock and a fix, or guard them in CI
     Compare(compare::CompareArgs),
     /// Find which faults a failure needs
     Necessary(necessary::NecessaryArgs),

@@ -1,6 +1,7 @@
 //! Writes the optional reports on finished runs: JUnit, GitHub annotations, and a comparison with stored
 //! results.
 
+use crate::job_file::keys::line_of_setting;
 use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save};
 use fencepost_explore::grid::Grid;
@@ -10,7 +11,7 @@ use fencepost_report::page::LoadedRun;
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison};
 use fencepost_sweep::store::{Comparison, StoredRow, StoredSweep, find};
-use fencepost_sweep::{Partition, Refused};
+use fencepost_sweep::{Partition, Refused, TextFile};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -73,14 +74,30 @@ impl RequestedReports {
 
     /// Writes the reports for CI. `command` repeats the run, and `grid` is `None` unless it was requested.
     pub fn write(&self, verdict: &RunVerdict<'_>, command: &str, grid: Option<&Grid>) -> Result<(), Refused> {
+        self.write_with_summary(verdict, || {
+            let grid = grid.map(|grid| format!("\n## fencepost: the grid\n\n{}\n", markdown(grid)));
+            verdict.job_summary(command) + &grid.unwrap_or_default()
+        })
+    }
+
+    pub fn write_with_summary(
+        &self,
+        verdict: &RunVerdict<'_>,
+        summary: impl FnOnce() -> String,
+    ) -> Result<(), Refused> {
         if self.github {
-            print_data(&ci::annotations(&verdict.findings, &file_in_repository));
+            let mut remarks = verdict.remarks();
+            // The review of a suite knows the changed key, but a stored row does not know its line.
+            for review in
+                remarks.iter_mut().filter(|it| !it.scenario.is_empty() && verdict.reviews.contains(it))
+            {
+                let text = TextFile::SCENARIO.read(&review.path).unwrap_or_default();
+                review.line = line_of_setting(&text, &review.variant, &review.what).unwrap_or(review.line);
+            }
+            print_data(&ci::annotations(&remarks, &file_in_repository));
             self.against.iter().for_each(|it| print_data(&ci::missing_runs_annotation(&it.rows, &it.name)));
             print_data(&ci::missing_runs_annotation(verdict.rows, "this run"));
-            grid.iter().for_each(|grid| {
-                append_to_job_summary(&format!("## fencepost: the grid\n\n{}\n", markdown(grid)))
-            });
-            append_to_job_summary(&verdict.job_summary(command));
+            append_to_job_summary(&summary());
         }
         self.junit.iter().try_for_each(|path| save(path, &verdict.junit()))
     }
@@ -92,6 +109,11 @@ fn baseline(run: &str) -> Result<Baseline, Refused> {
     let name = stored.dir.display().to_string();
     if stored.head.finished.is_none() {
         print_stderr(&format!("note: `{name}` is incomplete, so only a part of it is compared\n"));
+    }
+    if whole.rows.iter().flat_map(|row| &row.search).any(|it| it.margin.is_some() && it.margins.is_empty()) {
+        print_stderr(&format!(
+            "note: `{name}` comes from an older search, so its margins are not compared\n"
+        ));
     }
     Ok(Baseline { name, rows: whole.rows, stored })
 }

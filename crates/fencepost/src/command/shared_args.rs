@@ -4,10 +4,10 @@ use clap::{Args, ValueEnum};
 use fencepost_advise::advise::{AdviseOptions, PlaceSample};
 use fencepost_explore::job::Job;
 use fencepost_model::Span;
+use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_sim::Runtime;
 use fencepost_sweep::Refused;
 use std::num::NonZero;
-use std::ops::RangeInclusive;
 
 /// The numbers of the user's job, for `compare` and `verify`.
 #[derive(Clone, Copy, Debug, Args)]
@@ -21,7 +21,7 @@ pub(crate) struct JobArgs {
     /// Time between two renewals in the background
     #[arg(long, value_name = "TIME", value_parser = time_of_job)]
     renew: Option<Span>,
-    /// Number of servers that keep the lock
+    /// Number of servers that keep the lock, including replicas
     #[arg(long, value_name = "N")]
     servers: Option<NonZero<u64>>,
     /// Longest time that a message travels one way
@@ -32,14 +32,13 @@ pub(crate) struct JobArgs {
 impl JobArgs {
     pub fn job(self) -> Job {
         let JobArgs { lease, work, renew, servers, latency } = self;
-        Job { lease, work, renew, servers: servers.map(NonZero::get), latency, write_timeout: None }
+        Job { lease, work, renew, servers: servers.map(NonZero::get), latency, ..Job::default() }
     }
 }
 
 pub(crate) fn time_of_job(text: &str) -> Result<Span, String> {
-    const LIMITS: RangeInclusive<Span> = Span::from_micros(10)..=Span::from_secs(24 * 3_600);
-    let help = || format!("write a time from {} to {}, such as `30s`", LIMITS.start(), LIMITS.end());
-    Some(text.parse()?).filter(|time| LIMITS.contains(time)).ok_or_else(help)
+    let help = || format!("write a time from {} to {}, such as `30s`", JOB_TIMES.start(), JOB_TIMES.end());
+    Some(text.parse()?).filter(|time| JOB_TIMES.contains(time)).ok_or_else(help)
 }
 
 #[derive(Clone, Debug, Default, Args)]

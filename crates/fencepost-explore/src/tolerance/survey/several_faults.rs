@@ -2,13 +2,15 @@
 
 use super::{Surveyor, by_involvement};
 use crate::tolerance::candidate::{Candidate, Purpose, Runner};
-use crate::tolerance::ends::End;
 use crate::tolerance::faults::{duration, is_crash, origin, size_of};
 use fencepost_model::{Instant, Placement, PlannedFault, Span};
 use std::collections::BTreeSet;
 
 /// The most faults in one candidate that the search places.
 const MOST_FAULTS: usize = 5;
+/// The share of the time until a lock expires for which a repeated fault lasts, in millionths. The next expiry may come
+/// sooner, for example after a quicker election.
+const BEFORE_EXPIRY: u64 = 900_000;
 
 impl Surveyor<'_, '_> {
     /// Adds one fault after another, as long as no damage is done: so that they add up, and after each later event.
@@ -20,7 +22,7 @@ impl Surveyor<'_, '_> {
         };
         let first = Vec::from_iter(self.survey.watched.iter().map(|(it, _)| it).filter(is_new).cloned());
         let Some(mut count) = first.first().map(|it| it.faults.len()) else { return Ok(()) };
-        let mut repeated = [first.clone(), self.just_unnoticed(&first)].concat();
+        let mut repeated = [first.clone(), self.before_expiry(&first)].concat();
         let (mut spread, mut overlapping) = (first.clone(), first);
         for _ in 1..MOST_FAULTS {
             if self.has_damage() {
@@ -43,16 +45,18 @@ impl Surveyor<'_, '_> {
         Ok(())
     }
 
-    /// The faults that end just before they cause an event, once for each kind of event. Several of them may put that
-    /// event off for longer than a larger fault does.
-    fn just_unnoticed(&self, watched: &[Candidate]) -> Vec<Candidate> {
-        let mut seen = BTreeSet::new();
-        let ends = watched.iter().flat_map(|candidate| self.ends_of(candidate));
-        let is_new = |(end, it): &(End, Candidate)| {
-            matches!(end, End::Before(_))
-                && seen.insert((*end, it.aim.as_ref().map(|aim| (aim.group, aim.step.phase))))
+    /// The faults that end shortly before they cost a holder its lock. A new leader starts the lease again, so several of
+    /// them may keep the lock from its rivals for longer than a larger fault does.
+    fn before_expiry(&self, watched: &[Candidate]) -> Vec<Candidate> {
+        let shortened = |candidate: &Candidate| {
+            let (fault, course) =
+                (candidate.faults.last()?, self.runner.known(candidate)?.courses.last()?.as_ref()?);
+            let size = course.until_expiry?.millionths(BEFORE_EXPIRY);
+            let (least, _) = self.range_of(candidate, fault);
+            let is_wanted = self.runner.has_failover && (Span(least)..duration(&fault.what)).contains(&size);
+            is_wanted.then(|| self.runner.resized(candidate, fault.what.kind(), size.0))
         };
-        ends.filter(is_new).map(|(_, candidate)| candidate).collect()
+        watched.iter().filter_map(shortened).collect()
     }
 
     /// The candidate with each further fault that can begin together with its last.

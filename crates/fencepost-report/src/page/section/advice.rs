@@ -8,7 +8,7 @@ use crate::page::recommendation::{
 use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
-    let table = report.compared()?;
+    let table = report.compared().filter(|_| report.loaded.answer.is_none())?;
     Some(html! {
         p { (sentence(&scope(table))) }
         div.answers {

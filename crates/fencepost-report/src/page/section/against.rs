@@ -1,7 +1,7 @@
 //! Report section: verdicts and costs that changed since an earlier run.
 
 use super::repeat::lock_heading;
-use crate::comparison::{NOTHING_IN_COMMON, change_in_words};
+use crate::comparison::{NOTHING_IN_COMMON, change_in_words, margin_lines};
 use crate::page::ReportContext;
 use crate::page::contest::Contest;
 use crate::page::cost::GrantCost;
@@ -11,7 +11,8 @@ use maud::{Markup, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let baseline = report.against?;
-    let Comparison { changes, compared, .. } = report.loaded.since(baseline);
+    let comparison = report.loaded.since(baseline);
+    let (lines, Comparison { changes, compared, .. }) = (margin_lines(&comparison), comparison);
     let moves = cost_changes(&report.contest, &Contest::of(baseline));
     Some(html! {
         p { "Compared with the run of " (baseline.head.started) ", version " (baseline.head.version) "." }
@@ -30,6 +31,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                 } } }
             } }
         }
+        @if !lines.is_empty() { ul { @for (word, text) in &lines { li { strong { (word.to_lowercase()) ": " } (text) } } } }
         @if !moves.is_empty() {
             p { "Costs that changed by more than 5 %:" }
             div.scroll { table.stack {

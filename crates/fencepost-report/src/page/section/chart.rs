@@ -7,13 +7,13 @@ use maud::{Markup, PreEscaped, html};
 /// Draws the curve of each lock into a copy of `empty`, a panel without curves. If there are more locks than colours,
 /// several panels have the same axes. Locks without points are named below the panel as not measured.
 pub fn chart(contest: &Contest<'_>, empty: &Panel, curve_of: impl Fn(&Contestant<'_>) -> Curve) -> Markup {
-    let panel = |locks: &[Contestant<'_>]| {
+    let panel = |locks: &[&Contestant<'_>]| {
         let curve = |(series, one): (usize, &Contestant<'_>)| Curve {
             series,
             is_dashed: one.head.gate != "none",
             ..curve_of(one)
         };
-        let curves: Vec<Curve> = locks.iter().enumerate().map(curve).collect();
+        let curves: Vec<Curve> = locks.iter().copied().enumerate().map(curve).collect();
         let key = html! { ul.key { @for (one, curve) in locks.iter().zip(&curves) { li {
             span class={ "swatch bs" (curve.series) @if curve.is_dashed { " dashed" } } {} (one.name)
             @if curve.points.is_empty() { " (not measured)" }
@@ -22,7 +22,15 @@ pub fn chart(contest: &Contest<'_>, empty: &Panel, curve_of: impl Fn(&Contestant
         let svg = has_points.then(|| Panel { curves, ..empty.clone() }.draw())?;
         Some(html! { figure.panel { figcaption { strong { (empty.name) } } (PreEscaped(svg)) (key) } })
     };
-    html! { @for figure in contest.contestants.chunks(COLOURS).filter_map(panel) { (figure) } }
+    // A check at the data does not change the lock, so that curve would only cover its twin.
+    let repeats = |one: &Contestant<'_>| {
+        let mut plain = contest.contestants.iter().filter(|it| it.head.gate == "none");
+        one.head.gate != "none"
+            && plain.any(|it| (&it.head.lock, &it.head.settings) == (&one.head.lock, &one.head.settings))
+    };
+    let locks = Vec::from_iter(contest.contestants.iter().filter(|one| !repeats(one)));
+    let per_panel = locks.len().div_ceil(locks.len().div_ceil(COLOURS).max(1)).max(1);
+    html! { @for figure in locks.chunks(per_panel).filter_map(panel) { (figure) } }
 }
 
 /// The text of a section whose runs were stored without measurements.

@@ -2,16 +2,23 @@
 
 use super::{grid, stories};
 use crate::grid::safety::Answer;
+use crate::grid::words::some_of;
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, sentence, thousands, yes_or_no};
+use crate::page::short_answer::ShortAnswer;
 use fencepost_sweep::Exit;
 use maud::{Markup, html};
+
+const EVERY_HARM: &str = "Every fault and harm";
 
 pub fn title(report: &ReportContext<'_>) -> String {
     format!("fencepost: {}", selection_name(report))
 }
 
 fn selection_name(report: &ReportContext<'_>) -> String {
+    if let Some(job) = &report.loaded.answer {
+        return some_of(job.rows.iter().filter(|row| row.cure_of.is_none()).map(|row| &row.name));
+    }
     let what = &report.loaded.head.asked.what;
     match what.len() {
         0 => "the shipped suites".to_owned(),
@@ -23,15 +30,25 @@ fn selection_name(report: &ReportContext<'_>) -> String {
 /// Renders everything above the first section.
 pub fn header(report: &ReportContext<'_>) -> Markup {
     let (runs, answer) = (thousands(report.loaded.runs()), Answer::of(&report.tables));
-    let short = super::answer::answer(report);
+    let short = short_answer(report);
+    let full_grid =
+        html! { p.verdict { (sentence(&answer.sentences.join(" "))) } (grid::grid(report, short.is_none())) };
     html! {
         header {
             p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " random runs" }
-            h1 { (answer.headline) @if let Some(word) = answer.word { " " (yes_or_no(word)) } }
+            @match short.as_ref().and_then(|it| it.verdict.as_ref()) {
+                Some(verdict) => h1 { (verdict.headline) },
+                None => h1 { (answer.headline) @if let Some(word) = answer.word { " " (yes_or_no(word)) } },
+            }
+            @if let Some(short) = &short { (short.opening()) }
             (warnings(report))
-            @if let Some(short) = &short { (short) h2 { "Every fault and harm" } }
-            p.verdict { (sentence(&answer.sentences.join(" "))) }
-            (grid::grid(report, short.is_none()))
+            @if let Some(short) = &short { (short.html()) }
+            @if report.loaded.answer.is_some() {
+                details.section { summary { h2 { (EVERY_HARM) } } div { (full_grid) } }
+            } @else {
+                @if short.is_some() { h2 { (EVERY_HARM) } }
+                (full_grid)
+            }
             p.note {
                 "The counts are of stress runs, in which faults are placed to do harm. They are not probabilities in "
                 "production"
@@ -40,6 +57,14 @@ pub fn header(report: &ReportContext<'_>) -> Markup {
             (stories::opening(report))
         }
     }
+}
+
+/// `None` unless the run has one table, a fault, and a search.
+fn short_answer<'a>(report: &ReportContext<'a>) -> Option<ShortAnswer<'a>> {
+    let [table] = report.tables[..] else { return None };
+    let has_fault = table.columns.iter().any(|column| !column.faults.is_empty());
+    let is_main = report.loaded.grid.main_table().is_some_and(|main| std::ptr::eq(main, table));
+    ShortAnswer::of(report).filter(|_| report.loaded.head.asked.grid && has_fault && is_main)
 }
 
 /// Warns about unexpected results and missing runs. Empty if there are none.
@@ -52,6 +77,13 @@ fn warnings(report: &ReportContext<'_>) -> Markup {
             p.verdict {
                 strong.bad { "This run does not pass (exit code " (verdict.summary.exit.code()) "): " } (worst.heading())
                 @if verdict.findings.len() > 1 { ", and " (counted(verdict.findings.len() as u64 - 1, "more finding")) } "."
+            }
+        }
+        @for remark in verdict.reviews.iter().chain(&verdict.warnings) {
+            p {
+                strong { (sentence(&remark.heading())) }
+                @if !remark.path.is_empty() { " at " code { (remark.path) ":" (remark.line) } }
+                @for line in remark.text.lines() { br; (sentence(line)) }
             }
         }
         @if bad > 0 {

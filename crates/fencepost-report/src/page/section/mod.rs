@@ -2,7 +2,6 @@
 
 mod advice;
 mod against;
-mod answer;
 mod chart;
 mod comparison;
 mod coverage;
@@ -22,7 +21,9 @@ mod throughput;
 mod unclear;
 mod unexpected;
 
+pub(super) use grid::class;
 pub use header::{header, title};
+pub(super) use stories::anchor;
 
 use super::ReportContext;
 use maud::Markup;

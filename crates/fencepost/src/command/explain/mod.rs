@@ -47,6 +47,11 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("ci", "baseline"),
     ("ci", "regression"),
     ("fenced", "token"),
+    ("fence", "token"),
+    ("version-check", "if-version"),
+    ("versioned", "if-version"),
+    ("cut", "partition"),
+    ("stall", "outage"),
     ("beware", "limit"),
     ("promise", "claim"),
     ("fencing", "token"),
@@ -64,7 +69,7 @@ const SYNONYMS: &[(&str, &str)] = &[
 pub(crate) fn explain(catalogue: &Catalogue, args: &ExplainArgs) -> Result<String, Refused> {
     let mut pages = words::pages(catalogue, &index(catalogue)?);
     pages.extend(
-        args.word.iter().filter_map(|word| systems::fenced(&catalogue.vocabulary(), &word.to_lowercase())),
+        args.word.iter().filter_map(|word| systems::cured(&catalogue.vocabulary(), &word.to_lowercase())),
     );
     if args.word.is_empty() { Ok(list_terms(&pages)) } else { explain_terms(&pages, &args.word) }
 }
@@ -95,7 +100,9 @@ fn explain_term(pages: &[Page], word: &str) -> Result<String, Refused> {
     // Accept spaces in place of hyphens, because reports print some terms that way.
     let name = word.trim().replace([' ', '_'], "-").to_lowercase();
     let singulars = ["s", "es"].into_iter().filter_map(|ending| name.strip_suffix(ending));
-    let mut meanings = std::iter::once(name.as_str()).chain(singulars).map(|name| pages_of(pages, name));
+    let lock = fencepost_sweep::selection::usual_names::own_name(&name);
+    let mut meanings =
+        std::iter::once(name.as_str()).chain(singulars).chain([&*lock]).map(|name| pages_of(pages, name));
     let Some(meant) = meanings.find(|meant| !meant.is_empty()) else {
         let names = pages.iter().map(|page| page.name.as_str());
         return Err(Refused::no_such("term", &name, names, "`fencepost explain` lists all terms"));

@@ -94,13 +94,20 @@ pub(super) struct Page {
     rows: Vec<(String, String)>,
     /// Further rows, in groups with a heading.
     sections: Vec<(&'static str, Vec<(&'static str, String)>)>,
-    code: &'static [&'static str],
+    code: Vec<&'static str>,
 }
 
 impl Page {
     pub fn new(name: impl Into<String>, category: Category, meaning: impl Into<String>) -> Page {
         let paragraphs = vec![sentence(meaning.into())];
-        Page { name: name.into(), category, paragraphs, rows: Vec::new(), sections: Vec::new(), code: &[] }
+        Page {
+            name: name.into(),
+            category,
+            paragraphs,
+            rows: Vec::new(),
+            sections: Vec::new(),
+            code: Vec::new(),
+        }
     }
 
     /// Adds a paragraph, unless it is empty.
@@ -139,8 +146,8 @@ impl Page {
 
     /// Adds lines of code, which are not wrapped.
     #[must_use]
-    pub fn code(self, code: &'static [&'static str]) -> Page {
-        Page { code, ..self }
+    pub fn code(self, code: &[&'static str]) -> Page {
+        Page { code: code.to_vec(), ..self }
     }
 
     pub fn render(&self) -> String {
@@ -158,7 +165,7 @@ impl Page {
         if !self.code.is_empty() {
             text.push('\n');
         }
-        for line in self.code {
+        for line in &self.code {
             text += format!("    {line}").trim_end();
             text.push('\n');
         }

@@ -1,18 +1,21 @@
 //! Example SQL for the checks at a resource. Each checks and writes in one atomic statement.
 
 use fencepost_model::Gate;
+use fencepost_report::recipe::{DataStore, recipe};
+use fencepost_scenario::Cure;
 
 /// The statements for a check, with comments on their results. Empty if there is no check, or a
 /// flawed one that nobody should copy.
-pub(super) const fn of(gate: Gate) -> &'static [&'static str] {
-    match gate {
+pub(super) fn of(gate: Gate) -> Vec<&'static str> {
+    let of_cure = Cure::of_gate(gate).and_then(|cure| recipe(cure, "postgres-advisory", DataStore::Postgres));
+    let others = match gate {
         Gate::OncePerKey => ONCE_PER_KEY,
-        Gate::IfVersion => IF_VERSION,
         Gate::Token => TOKEN,
         Gate::TokenSeq => TOKEN_SEQ,
         Gate::TokenStrict => TOKEN_STRICT,
-        Gate::None | Gate::TokenWritesOnly | Gate::TokenTwoStep => &[],
-    }
+        _ => &[],
+    };
+    of_cure.into_iter().flat_map(str::lines).chain(others.iter().copied()).collect()
 }
 
 const ONCE_PER_KEY: &[&str] = &[
@@ -26,22 +29,8 @@ const ONCE_PER_KEY: &[&str] = &[
     "-- Outside providers take the same key, such as `Idempotency-Key: $1`.",
 ];
 
-const IF_VERSION: &[&str] = &[
-    "SELECT state, version FROM orders WHERE id = $1;",
-    "UPDATE orders SET state = $2, version = version + 1",
-    " WHERE id = $1 AND version = $3;",
-    "-- 1 row: the update was made.",
-    "-- 0 rows: somebody else changed the row. Read it again and start over.",
-];
-
 const TOKEN: &[&str] = &[
-    "-- Reading also stores the token. Otherwise an older holder could still",
-    "-- change what you have just read.",
-    "UPDATE orders SET fence = $2",
-    " WHERE id = $1 AND fence <= $2 RETURNING state;",
-    "UPDATE orders SET state = $3, fence = $2",
-    " WHERE id = $1 AND fence <= $2;",
-    "-- 0 rows: there is a newer holder, so you have lost the lock.",
+    "-- With `<`, a second holder that has the same token is refused too.",
     "-- A statement that is sent twice is applied twice: see token-seq.",
 ];
 

@@ -166,15 +166,19 @@ pub(super) fn with_tokens(vocabulary: &Vocabulary) -> String {
 }
 
 /// The page of a name such as `raft-fenced`; `None` for any other word.
-pub(super) fn fenced(vocabulary: &Vocabulary, name: &str) -> Option<Page> {
-    let (plain, lock) = (name.strip_suffix(fencepost_scenario::FENCED)?, vocabulary.variant_named(name)?);
-    let about = format!("the lock `{plain}`, with a resource that refuses old fencing tokens");
+pub(super) fn cured(vocabulary: &Vocabulary, name: &str) -> Option<Page> {
+    let (plain, cure) = fencepost_scenario::Cure::split(name);
+    let (gate, lock) = (cure?.gate(), vocabulary.variant_named(name)?);
+    let about = match gate.needs_tokens() {
+        true => format!("the lock `{plain}`, with a resource that refuses old fencing tokens"),
+        false => format!("the lock `{plain}`, where {}", gate.meaning()),
+    };
     let keys = Vec::from_iter(lock.to_table(vocabulary).trim().lines().skip(1).map(str::to_owned));
     let page = Page::new(name, Category::Lock, about).paragraph(lock.descriptor.about);
     Some(
         page.row("in a file", keys.join(", "))
             .row("products", (lock.descriptor.libraries)(&lock.settings).join("; "))
-            .row("see also", format!("{plain}, token"))
+            .row("see also", format!("{plain}, {}", gate.word()))
             .row("try", format!("fencepost verify {name}")),
     )
 }

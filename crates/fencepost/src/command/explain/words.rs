@@ -4,7 +4,9 @@ use super::page::{Category, Page};
 use super::{concepts, presets, sql, systems, terms};
 use fencepost_explore::margin::Axis;
 use fencepost_model::{Assumption, Commit, Gate, Hazard, PointKind, TriggerEvent, property_name};
-use fencepost_scenario::keys::{ADVICE_TABLES, FAULT, KeySpec, KeyType, TableSpec, fault_kinds, tables};
+use fencepost_scenario::keys::{
+    ADVICE_TABLES, FAULT, KeySpec, KeyType, MARGINS, TableSpec, fault_kinds, tables,
+};
 use fencepost_scenario::{MESSAGE_KINDS, SOMETIMES_EVENTS, Vocabulary};
 use fencepost_sweep::{Catalogue, Exit, ScenarioIndex};
 
@@ -92,7 +94,7 @@ fn gates(vocabulary: &Vocabulary) -> Vec<Page> {
             .row("example", format!("gate = \"{name}\""))
             .row("needs", needs)
             .row("flawed", if gate.is_flawed() { "on purpose, to see that the mistake is found" } else { "" })
-            .code(sql::of(*gate))
+            .code(&sql::of(*gate))
     };
     Gate::ALL.iter().map(page).collect()
 }
@@ -157,7 +159,8 @@ fn fault_triggers() -> Vec<Page> {
 fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
     let mut seen: Vec<(&KeySpec, Vec<&TableSpec>)> = Vec::new();
     let of_scenarios = tables();
-    for table in of_scenarios.iter().chain(ADVICE_TABLES) {
+    // The keys of margins are named after faults, whose own pages say more.
+    for table in of_scenarios.iter().chain(ADVICE_TABLES).filter(|table| table.name != MARGINS.name) {
         let is_fault = |key: &KeySpec| table.name == FAULT.name && fault_kinds().contains(&key.name);
         for key in table.keys.iter().filter(|key| !is_fault(key)) {
             let same = |other: &KeySpec| {

@@ -30,8 +30,8 @@ use std::path::{Path, PathBuf};
 pub(crate) struct NewArgs {
     /// `NAME` for a scenario in `scenarios/NAME.toml`; `lock NAME` for a project with your own
     /// lock; `system NAME` for a real lock service with a client; `advice` for an advice file; `try` for a try file that fits the project here;
-    /// `workflow scenarios`, `workflow advice`, `workflow try` or `workflow lock` for a check on
-    /// GitHub Actions; `sweep
+    /// `workflow` for the check on GitHub Actions that fits the repository, or `workflow job`, `workflow scenarios`,
+    /// `workflow advice`, `workflow try` or `workflow lock`; `sweep
     /// slurm`, `sweep kubernetes` or `sweep github` to split a run between machines
     #[arg(required = true, num_args = 1..=2, value_name = "WHAT")]
     pub what: Vec<String>,

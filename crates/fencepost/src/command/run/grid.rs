@@ -6,11 +6,12 @@ use crate::output::{print, terminal_width};
 use crate::output_file::save_and_say;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
-use fencepost_explore::grid::{GridSearchOptions, search_rows};
+use fencepost_explore::grid::{GridSearchOptions, WorstRuns, search_rows};
 use fencepost_report::page::{DataSheets, LoadedRun, page};
 use fencepost_report::{grid, stored};
 use fencepost_sweep::store::Store;
 use fencepost_sweep::{Catalogue, NotRepeated, Refused, Selection, StopFlag, Summary, SweepOptions};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 /// The number of unexpected results that are described below the grid.
@@ -24,7 +25,7 @@ pub(super) fn search(
     stop: &StopFlag,
     store: Option<&Store>,
     progress: &Progress,
-) -> Result<(), Refused> {
+) -> Result<BTreeMap<usize, WorstRuns>, Refused> {
     let monitor = supervision.watch_plans();
     let mut options = GridSearchOptions::new(sweep.threads(), sweep.runtime);
     (options.partition, options.monitor) = (sweep.partition, Some(&*monitor));

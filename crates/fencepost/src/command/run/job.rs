@@ -1,30 +1,78 @@
 //! The part that `compare` adds to a grid: scenarios that are stored with their results, and the short answer.
 
+use super::guard::{Guard, GuardArgs};
+use crate::job_file::writing::{Accept, new_file, with_floors};
+use crate::job_file::{self, LoadedJob};
 use crate::output::{print, terminal_width};
 use crate::output_file::save;
-use fencepost_explore::job::{JobScenario, WORK_ALONE};
+use crate::progress::Progress;
+use crate::typed_command::quoted_path;
+use fencepost_advise::job::{JobAnswer, SearchedJob};
+use fencepost_explore::grid::WorstRuns;
+use fencepost_explore::job::{Job, JobRow, JobScenario, WORK_ALONE, WhatIf, job_scenarios, with_cures};
 use fencepost_model::FaultKind;
 use fencepost_report::page::{DataSheets, LoadedRun, short_answer, story_command};
 use fencepost_report::stored;
-use fencepost_scenario::{ExpectationChange, NewExpectation, accept, parse};
-use fencepost_sweep::store::StoredRow;
-use fencepost_sweep::{
-    Catalogue, Exit, Harm, NotRepeated, Refused, ScenarioIndex, SelectedScenario, Selection, Summary,
-};
+use fencepost_scenario::{ExpectationChange, NewExpectation, Variant, accept, parse};
+use fencepost_sweep::store::{Store, StoredRow, StoredSweep};
+use fencepost_sweep::{Catalogue, Exit, Harm, NotRepeated, Refused, SelectedScenario, Selection, Summary};
+use std::collections::BTreeMap;
 use std::path::Path;
 
 pub(crate) struct JobSuite {
-    pub scenarios: Vec<JobScenario>,
-    /// Lines about numbers that a lock could not take, or that defeat each other.
-    pub remarks: String,
+    rows: Vec<JobRow>,
+    /// The parts of the answer that are known before the runs.
+    answer: JobAnswer,
+    source: Source,
+}
+
+enum Source {
+    /// The job as the text of a file, without floors.
+    CommandLine(String),
+    File(Box<Guard>),
 }
 
 impl JobSuite {
+    pub fn of_locks(
+        catalogue: &Catalogue,
+        named: &[Variant],
+        job: Job,
+        are_named: bool,
+    ) -> Result<JobSuite, Refused> {
+        let (vocabulary, mut locks) = (catalogue.vocabulary(), named.to_vec());
+        let mut notes =
+            Vec::from_iter(job.apply_to(&mut locks, &vocabulary)?.into_iter().map(|(_, note)| note));
+        notes.extend(named.iter().zip(&locks).filter_map(|(before, lock)| job.side_effects(before, lock)));
+        let rows = Vec::from_iter(locks.into_iter().map(|lock| JobRow { job, lock, cure_of: None }));
+        Ok(JobSuite {
+            source: Source::CommandLine(new_file(named, &rows, &vocabulary)),
+            rows: with_cures(&rows, &vocabulary),
+            answer: JobAnswer { are_named, notes, ..JobAnswer::default() },
+        })
+    }
+
+    /// A file with floors runs in CI, where cures would only cost time.
+    pub fn of_file(catalogue: &Catalogue, path: &Path, args: &GuardArgs) -> Result<JobSuite, Refused> {
+        let guard = Guard::open(catalogue, path, args)?;
+        let rows = guard.job.rows(catalogue)?;
+        let notes = guard.job.notes.iter().cloned().chain(guard.job.unused_note()).collect();
+        Ok(JobSuite {
+            rows: if guard.judges() { rows } else { with_cures(&rows, &catalogue.vocabulary()) },
+            answer: JobAnswer {
+                are_named: true,
+                notes,
+                measured: guard.job.measured(),
+                ..JobAnswer::default()
+            },
+            source: Source::File(Box::new(guard)),
+        })
+    }
+
     /// The scenarios as files of this folder, except those whose target no lock has.
     /// Faults may do any harm outside the claims, but the work alone may not.
     pub(super) fn selection(&self, catalogue: &Catalogue, folder: &Path) -> Result<Selection, Refused> {
         let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
-        for JobScenario { id, text } in &self.scenarios {
+        for JobScenario { id, text } in &job_scenarios(&self.rows, &vocabulary) {
             let called = folder.join(format!("{id}.toml")).display().to_string();
             let scenario = parse(id, &called, text, &vocabulary)?;
             let lacks_target =
@@ -46,24 +94,66 @@ impl JobSuite {
         Ok(selection)
     }
 
-    /// Prints the answer. Commands follow only if the run is complete and `is_kept`.
+    /// Makes the runs that follow the grid, and stores the answer and the job file.
+    pub(super) fn conclude(
+        &self,
+        what_if: WhatIf<'_>,
+        store: &Store,
+        worst: &BTreeMap<usize, WorstRuns>,
+        threads: usize,
+    ) -> Result<(), Refused> {
+        let grid = LoadedRun::of(&StoredSweep::open(&store.dir)?)?.grid;
+        let table = grid.main_table().expect("a job has scenarios");
+        let searched = SearchedJob { what_if, rows: &self.rows, table, worst, threads };
+        let mut answer = JobAnswer { rows: searched.answers(), ..self.answer.clone() };
+        if !self.judges() && !what_if.stop.is_raised() {
+            let progress = Progress::counting("changes", true);
+            searched.try_changes(&mut answer.rows, &|done, of| progress.set_position(done, of));
+            progress.finish();
+        }
+        match &self.source {
+            Source::File(guard) => answer.guard = Some(guard.judge(searched, &answer.rows)?),
+            Source::CommandLine(_) if what_if.stop.is_raised() => {}
+            Source::CommandLine(text) => {
+                // A job file cannot state everything, such as a planted bug. Then the scenarios are the guard.
+                let path = store.dir.join(job_file::FILE);
+                let job = LoadedJob::of_text(what_if.catalogue, &path, text).ok();
+                let text = job.and_then(|job| with_floors(text, &job, &answer.rows, Accept::Stronger));
+                text.map(|text| save(&path, &text)).transpose()?;
+            }
+        }
+        store.store_answer(&answer)
+    }
+
+    fn judges(&self) -> bool {
+        matches!(&self.source, Source::File(guard) if guard.judges())
+    }
+
+    /// Prints the answer. Commands follow only if the run is complete and is kept in a `folder`.
     pub(super) fn show(
         &self,
-        catalogue: &Catalogue,
+        sheets: &DataSheets,
         loaded: &LoadedRun,
         not_repeated: &[NotRepeated],
         summary: &Summary,
-        is_kept: bool,
+        folder: Option<&Path>,
     ) {
-        let sheets = DataSheets::of(catalogue, &ScenarioIndex::default(), &loaded.head);
-        print(&short_answer(loaded, &sheets, terminal_width()));
+        print(&short_answer(loaded, sheets, terminal_width()));
         if summary.exit != Exit::AsExpected {
             print(&stored::first_finding(&loaded.rows, not_repeated, summary));
         }
-        print(&format!("\n{}", self.remarks));
-        if is_kept && summary.exit != Exit::Stopped {
-            print(&format!("{}In CI    {}\n", story_command(loaded), loaded.head.asked.command()));
-        }
+        let Some(folder) = folder.filter(|_| summary.exit != Exit::Stopped && !self.judges()) else { return };
+        let written = folder.join(job_file::FILE);
+        let to_guard = match &self.source {
+            Source::File(guard) => {
+                format!("Floors   fencepost compare {} --accept", quoted_path(&guard.job.path))
+            }
+            Source::CommandLine(_) if written.exists() => {
+                format!("In CI    fencepost compare {}", quoted_path(&written))
+            }
+            Source::CommandLine(_) => format!("In CI    {}", loaded.head.asked.command()),
+        };
+        print(&format!("\n{}{to_guard}\n", story_command(loaded)));
     }
 }
 

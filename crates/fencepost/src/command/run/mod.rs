@@ -4,6 +4,7 @@ pub(crate) mod args;
 mod contention;
 mod expectations;
 mod grid;
+mod guard;
 mod job;
 mod storage;
 mod time_taken;
@@ -19,16 +20,18 @@ use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use args::{RunArgs, RunFormat};
+use fencepost_explore::job::WhatIf;
 use fencepost_model::UnusedValue;
 use fencepost_report::ci::RunVerdict;
-use fencepost_report::page::LoadedRun;
+use fencepost_report::page::{DataSheets, LoadedRun, answer_line, job_summary};
 use fencepost_report::unused::notes as unused_notes;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
 use fencepost_sweep::store::{Head, Store, StoredRequest, StoredRow, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, SCENARIO_FOLDER, Selection, StopFlag, Summary,
-    SweepOptions, find_fatal_run, sweep_and_store,
+    Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, SCENARIO_FOLDER, ScenarioIndex, Selection,
+    StopFlag, Summary, SweepOptions, find_fatal_run, sweep_and_store,
 };
+pub(super) use guard::GuardArgs;
 pub(super) use job::JobSuite;
 use std::path::PathBuf;
 use storage::Storage;
@@ -146,7 +149,15 @@ impl PreparedRun {
             return Ok(());
         }
         let progress = Progress::counting("searches", !self.args.quiet);
-        grid::search(catalogue, (&self.selection, self.options), supervision, stop, store, &progress)
+        let worst =
+            grid::search(catalogue, (&self.selection, self.options), supervision, stop, store, &progress)?;
+        let Some((job, store)) = self.job.as_ref().zip(store) else { return Ok(()) };
+        job.conclude(
+            WhatIf { catalogue, runtime: self.options.runtime, stop },
+            store,
+            &worst,
+            self.options.threads(),
+        )
     }
 
     /// Finishes the stored run. Returns it if any output is read from it.
@@ -278,24 +289,33 @@ impl PreparedRun {
         let comparison = self.reports.compare(&rows, self.head.partition);
         let verdict = RunVerdict::of(&rows, &results.not_repeated, &results.summary, comparison);
         let with_grid = loaded.as_ref().filter(|_| self.args.grid);
+        let verdict = verdict.with_guard(with_grid.and_then(LoadedRun::guard));
+        let of_job = with_grid.filter(|_| self.job.is_some());
+        let of_job = of_job.map(|it| (it, DataSheets::of(catalogue, &ScenarioIndex::default(), &it.head)));
         if self.is_json() {
             if self.judges_rows_later() {
                 print_judged_rows(results, &verdict);
             }
             with_grid.iter().for_each(|it| print_data(&fencepost_report::grid::json_line(&it.grid)));
+            of_job
+                .iter()
+                .filter_map(|(loaded, sheets)| answer_line(loaded, sheets))
+                .for_each(|it| print_data(&it));
             print_data(&verdict.json_line());
             print_stderr(&self.reports.comparison_text(&verdict));
-            self.job.iter().for_each(|job| print_stderr(&job.remarks));
-        } else if let Some((job, loaded)) = self.job.as_ref().zip(with_grid) {
-            let is_kept = storage.is_some_and(|it| !it.is_temporary);
-            job.show(catalogue, loaded, &results.not_repeated, &verdict.summary, is_kept);
+        } else if let Some((job, (loaded, sheets))) = self.job.as_ref().zip(of_job.as_ref()) {
+            let folder = storage.filter(|it| !it.is_temporary).map(|it| &*it.store.dir);
+            job.show(sheets, loaded, &results.not_repeated, &verdict.summary, folder);
         } else {
             with_grid
                 .iter()
                 .for_each(|it| grid::show(&self.args, it, &results.not_repeated, &verdict.summary));
             print(&self.reports.comparison_text(&verdict));
         }
-        self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?;
+        match of_job.and_then(|(loaded, sheets)| job_summary(loaded, &sheets)) {
+            Some(summary) => self.reports.write_with_summary(&verdict, || summary)?,
+            None => self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?,
+        }
         storage.iter().for_each(|storage| storage.announce(&self.args));
         if let Some((loaded, path)) = loaded.as_ref().zip(storage.and_then(|it| it.page(&self.args))) {
             grid::write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), &path)?;

@@ -1,6 +1,7 @@
 //! `fencepost new workflow`: writes a workflow for GitHub Actions, and the files that it needs.
 
 mod fencepost_checkout;
+mod job_files;
 #[cfg(feature = "full")]
 mod program_check;
 mod scenario_suite;
@@ -10,7 +11,7 @@ use super::{CreatedFiles, advice, check_free};
 use fencepost_sweep::Refused;
 use std::path::{Path, PathBuf};
 
-const KINDS: [&str; 4] = ["scenarios", "advice", "try", "lock"];
+const KINDS: [&str; 5] = ["job", "scenarios", "advice", "try", "lock"];
 
 /// The start of a step whose script needs `$base`, the commit to compare with. That is empty if there is none.
 const BASELINE: &str = r#"        # The baseline is the branch that a pull request goes into, or this branch before the push.
@@ -25,7 +26,7 @@ const BASELINE: &str = r#"        # The baseline is the branch that a pull reque
 "#;
 
 /// Writes a GitHub Actions workflow and returns the message for the user. `kind` is one of [`KINDS`];
-/// by default `lock` in a lock project, and `advice` elsewhere.
+/// by default the one that fits the repository.
 /// Only `try` uses `parts` and `program`, the command line of the program under test.
 pub(super) fn new(
     kind: Option<&str>,
@@ -34,7 +35,7 @@ pub(super) fn new(
     parts: Option<u64>,
     program: &[String],
 ) -> Result<String, Refused> {
-    let kind = kind.unwrap_or(if fencepost_checkout::is_lock_project() { "lock" } else { "advice" });
+    let kind = kind.unwrap_or_else(|| fitting_kind());
     let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")), Path::to_owned);
     if kind != "try" && (!program.is_empty() || parts.is_some()) {
         return Err(Refused::bad(
@@ -44,7 +45,8 @@ pub(super) fn new(
     }
     let mut created = CreatedFiles::default();
     check_free(&path)?;
-    let next = match kind {
+    let next: &str = match kind {
+        "job" => &job_files::write(&path, binary, &mut created)?,
         "scenarios" => scenario_suite::write(&path, binary, &mut created)?,
         "advice" => {
             let text = include_str!("advice.yml")
@@ -68,11 +70,23 @@ pub(super) fn new(
             "cargo test"
         }
         other => {
-            let help = "`scenarios` runs your scenarios, `advice` checks settings, \
+            let help = "`job` guards a job file, `scenarios` runs your scenarios, `advice` checks settings, \
                         `try` tests your program, `lock` tests a lock in Rust";
             return Err(Refused::no_such("workflow", other, KINDS, help));
         }
     };
     note_subfolder(&path, &mut created);
     Ok(created.describe(next))
+}
+
+fn fitting_kind() -> &'static str {
+    if fencepost_checkout::is_lock_project() {
+        "lock"
+    } else if !job_files::find().is_empty() {
+        "job"
+    } else if !Path::new(advice::FILE).exists() && scenario_suite::has_scenarios().is_ok_and(|has| has) {
+        "scenarios"
+    } else {
+        "advice"
+    }
 }

@@ -9,6 +9,10 @@ use std::path::Path;
 /// The scenario that is written if the project has none.
 const FIRST_SCENARIO: &str = "locks.toml";
 
+pub(super) fn has_scenarios() -> Result<bool, Refused> {
+    Ok(!ScenarioIndex::open(&Catalogue::new(), Path::new(SCENARIO_FOLDER))?.sources().is_empty())
+}
+
 /// Writes the workflow, and returns the command that runs the scenarios here.
 pub(super) fn write(
     path: &Path,
@@ -16,7 +20,7 @@ pub(super) fn write(
     created: &mut CreatedFiles,
 ) -> Result<&'static str, Refused> {
     let folder = Path::new(SCENARIO_FOLDER);
-    let has_scenarios = !ScenarioIndex::open(&Catalogue::new(), folder)?.sources().is_empty();
+    let has_scenarios = has_scenarios()?;
     // Only the program of a lock project knows its lock, so the runner builds it for each of the two commits.
     let (install, program, next) = if fencepost_checkout::is_lock_project() {
         if binary.is_some() {

@@ -1,0 +1,84 @@
+//! Groups the scenarios of a grid by their faults, as the short table does.
+
+use super::{Cell, Column, Doubt, GridLock, GridTable, Harm};
+use fencepost_model::{FaultImpact, FaultKind};
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeSet;
+
+fencepost_model::named! {
+    /// A column of the short grid.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum FaultFamily {
+        /// nothing goes wrong
+        None = "no fault",
+        /// a holder or a server dies
+        Crash = "crash",
+        /// clients and the lock's servers are cut off from each other, and the holder still reaches the data
+        Partition = "partition",
+        /// the holder is cut off from the data too, and TCP delivers its write afterwards
+        LateWrite = "late write",
+        /// a clock is wrong
+        Skew = "clock skew",
+        /// a holder or a server stops for a while
+        Pause = "pause",
+        /// any other fault, or several kinds together
+        Other = "other faults",
+    }
+}
+
+impl FaultFamily {
+    /// Its name in a job file.
+    pub fn key(self) -> String {
+        self.word().replace(' ', "-")
+    }
+
+    fn of_fault(word: &str) -> FaultFamily {
+        use FaultImpact::{ClockOffset, ClockRate, ClockStep, Crash, Silence, Sleep, Stop};
+        match FaultKind::of(word).filter(|kind| *kind != FaultKind::Stall).map(|kind| kind.facts().impact) {
+            Some(Crash) => FaultFamily::Crash,
+            Some(Silence) => FaultFamily::Partition,
+            Some(ClockOffset | ClockRate | ClockStep) => FaultFamily::Skew,
+            Some(Sleep | Stop) => FaultFamily::Pause,
+            _ => FaultFamily::Other,
+        }
+    }
+
+    pub fn of_column(table: &GridTable, index: usize) -> FaultFamily {
+        let mut cells = table.locks.iter().filter_map(|lock| lock.cells[index].as_ref());
+        let cuts_off_data = cells.any(|cell| cell.job.is_some_and(|job| job.write_timeout.is_some()));
+        let families =
+            BTreeSet::from_iter(table.columns[index].faults.iter().map(|word| FaultFamily::of_fault(word)));
+        match Vec::from_iter(families)[..] {
+            [] => FaultFamily::None,
+            [FaultFamily::Partition] if cuts_off_data => FaultFamily::LateWrite,
+            [only] => only,
+            _ => FaultFamily::Other,
+        }
+    }
+}
+
+/// Of the cells in which this harm was done, the one whose margin protects least. An unknown margin comes first.
+pub fn weakest<'a>(cells: &[&'a Cell], harm: Harm) -> Option<&'a Cell> {
+    let harmed = cells.iter().copied().filter(|cell| cell.failure(harm).is_some());
+    harmed.min_by_key(|cell| cell.margin_of(harm).map(|(margin, _)| margin.rank()))
+}
+
+impl GridTable {
+    /// The cells of a lock in one family, without those whose faults have no target.
+    pub fn family<'a>(&'a self, lock: &'a GridLock, family: FaultFamily) -> Vec<(&'a Column, &'a Cell)> {
+        let indexes = (0..self.columns.len()).filter(|index| FaultFamily::of_column(self, *index) == family);
+        let cells = indexes.filter_map(|index| Some((&self.columns[index], lock.cells[index].as_ref()?)));
+        cells.filter(|(_, cell)| cell.doubt != Some(Doubt::NoTarget)).collect()
+    }
+
+    /// The cell with the longest outage of a lock while its servers are up; `None` if none was measured. Of outages that
+    /// read the same, it is the first. An outage of the servers would mostly show how long their faults last.
+    pub fn longest_outage<'a>(&'a self, lock: &'a GridLock) -> Option<(&'a Column, &'a Cell)> {
+        let columns =
+            self.columns.iter().zip(&lock.cells).filter(|(column, _)| !column.scenario.hits_servers);
+        let mut cells = columns.filter_map(|(column, cell)| Some((column, cell.as_ref()?)));
+        let longest = cells.clone().filter_map(|(_, cell)| cell.outage).max()?.to_string();
+        cells.find(|(_, cell)| cell.outage.is_some_and(|it| it.to_string() == longest))
+    }
+}

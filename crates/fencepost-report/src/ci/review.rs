@@ -1,0 +1,162 @@
+//! Tells a regression as a reviewer would: the changed setting, the margins that it has cost, and the way back.
+
+use super::{CiFinding, RunVerdict};
+use crate::formatting::{counted, distinct, list};
+use crate::grid::margin::{size, tolerated};
+use crate::paint::{BAD, GOOD, UNCLEAR, paint};
+use crate::width::wrapped;
+use fencepost_advise::job::ColumnLimit;
+use fencepost_advise::job::guard::{GuardResult, Loss, Notice, NoticeLevel, Place, Regression};
+use fencepost_explore::job::Tolerated;
+use fencepost_sweep::store::{SettingChange, quoted};
+use fencepost_sweep::{Exit, RowStatus};
+
+/// The number of further results that the review of a suite names.
+const MOST_EFFECTS: usize = 12;
+
+/// For example `ttl 30s → 21s`.
+pub(crate) fn changes_in_words(changes: &[SettingChange]) -> String {
+    list(
+        changes
+            .iter()
+            .map(|it| format!("{} {} → {}", it.key, value(it.before.as_deref()), value(it.now.as_deref()))),
+    )
+}
+
+fn value(text: Option<&str>) -> &str {
+    text.map_or("not set", |it| it.trim_matches('"'))
+}
+
+fn way_back(changes: &[SettingChange]) -> String {
+    list(changes.iter().map(|change| match &change.before {
+        Some(before) => format!("set `{}` back to {}", change.key, value(Some(before))),
+        None => format!("remove `{}`", change.key),
+    }))
+}
+
+pub(crate) fn headline(guard: &GuardResult, verdict: &RunVerdict<'_>) -> String {
+    let file = &guard.file;
+    match (verdict.summary.exit, verdict.warnings.len() as u64) {
+        (Exit::AsExpected, 0) => format!("Passed: {file} keeps its margins"),
+        (Exit::AsExpected, count) => {
+            format!("Passed with {}: {file} keeps its floors", counted(count, "warning"))
+        }
+        (Exit::Unexpected, _) => format!("Failed: {file} does not keep its margins"),
+        _ => format!("Unclear: the margins of {file} could not be checked"),
+    }
+}
+
+/// Everything but the improvements. A warning has the status `Ok`.
+pub(super) fn of_guard(guard: &GuardResult) -> Vec<CiFinding> {
+    let of_notice = |Notice { level, lock, place, text }: &Notice| {
+        let status = match level {
+            NoticeLevel::Failure => RowStatus::Unexpected,
+            NoticeLevel::Unclear => RowStatus::Unclear,
+            NoticeLevel::Warning => RowStatus::Ok,
+            NoticeLevel::Improvement => return None,
+        };
+        Some(CiFinding { status, ..finding(lock, place, text) })
+    };
+    let regressions = guard.regressions.iter().map(|it| of_regression(&guard.file, it));
+    let mut all = Vec::from_iter(regressions.chain(guard.notices.iter().filter_map(of_notice)));
+    all.sort_by_key(|it| std::cmp::Reverse(it.status));
+    all
+}
+
+fn finding(lock: &str, Place { file, line, key }: &Place, title: &str) -> CiFinding {
+    CiFinding {
+        scenario: String::new(),
+        variant: lock.to_owned(),
+        what: key.clone(),
+        status: RowStatus::Unexpected,
+        title: format!("{lock}: {title}"),
+        text: String::new(),
+        next: String::new(),
+        path: file.clone(),
+        line: *line,
+    }
+}
+
+fn of_regression(
+    file: &str,
+    Regression { lock, changes, place, losses, restoring_lease }: &Regression,
+) -> CiFinding {
+    let title = match changes.is_empty() {
+        true => format!("{} too small", if losses.len() == 1 { "a margin is" } else { "margins are" }),
+        false => changes_in_words(changes),
+    };
+    let mut lines = Vec::from_iter(losses.iter().map(loss_in_words));
+    // A pause makes the plainest story, and is the last column.
+    let told = losses.iter().rfind(|it| it.now.harm == losses[0].now.harm).map(|it| &it.now);
+    lines.extend(told.map(story));
+    let lease = restoring_lease.map(|lease| format!("take a lease of {lease}"));
+    let ways = Vec::from_iter((!changes.is_empty()).then(|| way_back(changes)).into_iter().chain(lease));
+    lines.extend((!ways.is_empty()).then(|| format!("To restore it, {}.", ways.join(", or "))));
+    let above_floor =
+        list(losses.iter().filter(|it| it.floor.is_none()).map(|it| format!("`{}`", it.now.key())));
+    lines.push(match above_floor.is_empty() {
+        true => format!(
+            "If it is intended, `fencepost compare {} --accept-weaker` lowers the floors.",
+            quoted(file)
+        ),
+        false => format!("If it is intended, write new floors in the same change, also for {above_floor}."),
+    });
+    let next = told.map(|it| format!("fencepost replay {}", quoted(&it.case))).unwrap_or_default();
+    CiFinding { text: lines.join("\n"), next, ..finding(lock, place, &title) }
+}
+
+fn story(column: &ColumnLimit) -> String {
+    let fault = match &column.tolerated {
+        Tolerated::Margin(margin) => margin.fault.as_ref().zip(margin.breaks.map(|it| size(margin, it))),
+        _ => None,
+    };
+    let fault = fault.map(|(fault, size)| format!("after a {fault} of {size}, ")).unwrap_or_default();
+    format!("Story: {fault}{}.", column.story)
+}
+
+fn loss_in_words(Loss { now, before, floor }: &Loss) -> String {
+    let before =
+        before.as_ref().map(|it| format!("{} before, ", tolerated(&it.tolerated))).unwrap_or_default();
+    let floor = floor.map(|floor| format!(" (floor: {floor})")).unwrap_or_default();
+    format!("{}, {}: {before}{} now{floor}", now.faults.word(), now.harm.meaning(), tolerated(&now.tolerated))
+}
+
+/// The findings and warnings about a job file, and the command for its improvements.
+pub(crate) fn terminal(guard: &GuardResult, width: usize) -> String {
+    let mut text = String::new();
+    for CiFinding { status, title, text: details, next, path, line, .. } in of_guard(guard) {
+        let (style, label) = match status {
+            RowStatus::Ok => (UNCLEAR, "warning: "),
+            RowStatus::Unclear => (UNCLEAR, "unclear: "),
+            _ => (BAD, ""),
+        };
+        text += &paint(style, wrapped("", "  ", &format!("{path}:{line}: {label}{title}"), width));
+        text.extend(details.lines().map(|it| wrapped("  ", "    ", it, width)));
+        text.extend((!next.is_empty()).then(|| format!("  Next  {next}\n")));
+    }
+    if let Some(first) = guard.notices.iter().find(|it| it.level == NoticeLevel::Improvement) {
+        let note = format!(
+            "Improved: {}. `fencepost compare {} --accept` raises the floors.",
+            first.text,
+            quoted(&guard.file)
+        );
+        text += &paint(GOOD, wrapped("", "  ", &note, width));
+    }
+    text
+}
+
+/// One finding in the place of all that the same changes have caused in a suite.
+pub(super) fn of_suite(settings: &[SettingChange], effects: &[&CiFinding]) -> CiFinding {
+    let first = effects[0];
+    let mut lines = vec![first.heading(), first.text.clone()];
+    let others = distinct(effects[1..].iter().map(|it| it.heading()));
+    lines.extend(others.iter().take(MOST_EFFECTS).cloned());
+    lines.extend((others.len() > MOST_EFFECTS).then(|| format!("and {} more", others.len() - MOST_EFFECTS)));
+    lines.push(format!("To restore it, {}.", way_back(settings)));
+    CiFinding {
+        what: settings[0].key.clone(),
+        title: changes_in_words(settings),
+        text: lines.join("\n"),
+        ..first.clone()
+    }
+}

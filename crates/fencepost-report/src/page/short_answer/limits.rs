@@ -1,0 +1,82 @@
+//! Says which setting sets each margin and the longest outage, by what a run with another value has shown.
+
+use crate::ci::review::changes_in_words;
+use crate::formatting::{distinct, list};
+use crate::grid::margin::tolerated;
+use fencepost_advise::job::{GuardedHarm, JobAnswer, RowAnswer, ShorterOutage};
+use fencepost_explore::grid::{FaultFamily, GridTable};
+use fencepost_explore::job::Tolerated;
+
+const NO_HELP: &str = "no setting that was tried helps";
+
+/// The lines of each named lock, with its name before the first. Lines that all locks share come last.
+pub(super) fn rows(table: &GridTable, job: &JobAnswer) -> Vec<(String, String)> {
+    let named = job.rows.iter().filter(|row| row.cure_of.is_none());
+    let mut groups = Vec::from_iter(named.map(|row| (&*row.name, lines(table, row))));
+    if let [(_, first), _, ..] = &groups[..] {
+        let shared =
+            Vec::from_iter(first.iter().filter(|line| groups.iter().all(|it| it.1.contains(line))).cloned());
+        groups.iter_mut().for_each(|(_, lines)| lines.retain(|line| !shared.contains(line)));
+        groups.push(("each lock", shared));
+    }
+    let labelled = |(name, lines): (&str, Vec<String>)| {
+        [name.to_owned()].into_iter().chain(std::iter::repeat(String::new())).zip(lines)
+    };
+    groups.into_iter().flat_map(labelled).collect()
+}
+
+/// The margins that a shorter lease narrows even if the data stays safe.
+pub(super) fn of_two_holders(job: &JobAnswer) -> Vec<(&str, String)> {
+    let margins = |row: &RowAnswer| {
+        let columns = row
+            .limits
+            .columns
+            .iter()
+            .filter(|it| it.harm == GuardedHarm::TwoHolders && it.tolerated != Tolerated::All);
+        list(columns.map(|it| result(it.faults, &it.tolerated)))
+    };
+    let safe = job.rows.iter().filter(|row| row.limits.is_safe());
+    safe.map(|row| (&*row.name, margins(row))).filter(|(_, text)| !text.is_empty()).collect()
+}
+
+fn lines(table: &GridTable, row: &RowAnswer) -> Vec<String> {
+    let mut all = Vec::new();
+    for changes in distinct(row.widenings.iter().map(|it| &it.changes)) {
+        let mut same = Vec::from_iter(row.widenings.iter().filter(|it| it.changes == *changes));
+        same.sort_by_key(|it| it.tolerated == Tolerated::All);
+        let same = same.into_iter();
+        all.push(match changes.is_empty() {
+            true => format!("{}: {NO_HELP}", list(same.map(|it| it.faults.word()))),
+            false => format!(
+                "{} gives {}",
+                changes_in_words(changes),
+                list(same.map(|it| result(it.faults, &it.tolerated)))
+            ),
+        });
+    }
+    all.extend(row.shorter_outage.as_ref().map(|it| outage(table, it)));
+    all
+}
+
+fn result(faults: FaultFamily, found: &Tolerated) -> String {
+    let (column, cell) = (faults.word(), tolerated(found));
+    match (found, faults) {
+        (Tolerated::All, _) => format!("no damage under {column}"),
+        (_, FaultFamily::LateWrite | FaultFamily::Other) => format!("{cell} under {column}"),
+        _ => cell,
+    }
+}
+
+fn outage(
+    table: &GridTable,
+    ShorterOutage { scenario, changes, outage, narrowed }: &ShorterOutage,
+) -> String {
+    let column = table.columns.iter().find(|column| column.scenario.id == *scenario);
+    let cause = column.map_or(&**scenario, |it| &it.scenario.title).to_lowercase();
+    let cause = cause.split([',', '(']).next().unwrap_or_default().trim_end();
+    let price = narrowed.as_ref().map(|it| format!(", but {}", tolerated(it))).unwrap_or_default();
+    match changes.is_empty() {
+        true => format!("outage ({cause}): {NO_HELP}"),
+        false => format!("outage ({cause}): {} gives {outage}{price}", changes_in_words(changes)),
+    }
+}

@@ -1,0 +1,61 @@
+//! The short answer in a terminal.
+
+use super::{Code, ShortAnswer, Verdict};
+use crate::ci::review;
+use crate::formatting::{list, with_units_joined};
+use crate::grid::short::QUESTION;
+use crate::grid::{settings, short_terminal, words};
+use crate::page::{DataSheets, LoadedRun, ReportContext};
+use crate::paint::{HEAD, UNCLEAR, next_commands, paint};
+use crate::width::{two_columns_within, wrapped};
+use fencepost_sweep::store::quoted;
+
+/// The table needs this many columns, so the text beside it has them too.
+const WIDTH: usize = 100;
+
+/// Writes the answer for the terminal, without the command for a story.
+pub fn short_answer(loaded: &LoadedRun, sheets: &DataSheets, width: usize) -> String {
+    let report = ReportContext::of(loaded, sheets, None);
+    let Some(answer) = ShortAnswer::of(&report) else { return String::new() };
+    let mut text = String::new();
+    if let Some(Verdict { headline, reason, .. }) = &answer.verdict {
+        text += &format!("{}\n", paint(HEAD, line(&format!("{headline}.")).trim_end()));
+        text.extend((!reason.is_empty()).then(|| line(reason)));
+        text.extend(loaded.guard().map(|guard| review::terminal(guard, WIDTH)));
+        text.extend(answer.remarks.iter().map(|it| paint(UNCLEAR, line(it))));
+        text.push('\n');
+    }
+    text += &format!("{}{}", paint(HEAD, QUESTION), short_terminal(&answer.grid, width.max(WIDTH)));
+    let measured = answer.grid.columns.iter().zip(&answer.measured).filter(|(_, size)| *size != "-");
+    let measured = list(measured.map(|((family, _), size)| format!("{} {size}", family.word())));
+    text.extend((!measured.is_empty()).then(|| line(&format!("You have measured: {measured}."))));
+    text.extend(answer.keys.iter().chain([&settings::sentence(answer.table)]).map(|it| line(it)));
+    for part in &answer.parts {
+        let rows =
+            Vec::from_iter(part.rows.iter().map(|(label, text)| (label, with_units_joined(text, "\0"))));
+        text += &format!(
+            "\n{}\n{}",
+            paint(HEAD, part.heading),
+            two_columns_within("", &rows, WIDTH).replace('\0', " ")
+        );
+    }
+    if let Some(Code { recipes, notes }) = &answer.code {
+        let (store, code) = recipes[0];
+        let more = if recipes.len() > 1 { " (the report has other stores)" } else { "" };
+        text += &format!("\n{}{more}\n", paint(HEAD, format!("{}, for {}", Code::HEADING, store.word())));
+        text.extend(code.lines().map(|it| format!("  {it}\n")));
+        text.extend(notes.iter().map(|it| line(it)));
+    }
+    text
+}
+
+/// No line ends between a number and its unit.
+fn line(text: &str) -> String {
+    wrapped("", "  ", &with_units_joined(text, "\0"), WIDTH).replace('\0', " ")
+}
+
+/// The command that tells the story of the worst failure; empty if nothing broke.
+pub fn story_command(loaded: &LoadedRun) -> String {
+    let failure = words::first_failure(&Vec::from_iter(&loaded.grid.tables));
+    next_commands(5, failure.map(|(.., it)| format!("fencepost replay {}", quoted(&it.case))).into_iter())
+}

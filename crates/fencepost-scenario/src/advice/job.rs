@@ -1,0 +1,207 @@
+//! Reads a job file: an advice file that may have several locks, the numbers of `compare`, and floors for its margins.
+
+use super::sample::Logs;
+use super::{
+    Advice, Environment, HoldFigures, LeastTolerance, TimeSample, environment, floor, key_lines, replicas,
+};
+use crate::section::{Section, in_file_order, table_of};
+use crate::{Diagnostics, Vocabulary, keys, toml_text, unused, variants, words, workload};
+use fencepost_model::{Quantity, Span, UseCase};
+use std::collections::BTreeMap;
+use toml::de::DeTable;
+
+#[derive(Clone)]
+pub struct JobFile {
+    /// At least one. They do not have the `numbers` yet.
+    pub locks: Vec<JobLock>,
+    pub numbers: JobNumbers,
+    /// The 1-based line of each key, by its dotted path.
+    pub lines: BTreeMap<String, usize>,
+}
+
+#[derive(Clone)]
+pub struct JobLock {
+    /// The file as if it had only this lock.
+    pub advice: Advice,
+    /// The keys that lead to the lock's table. Empty for the top of the file.
+    pub table: Vec<String>,
+    pub margins: Vec<MarginFloor>,
+    pub longest_outage: Option<Span>,
+}
+
+/// The table `[job]`.
+#[derive(Clone, Copy, Debug, Default)]
+pub struct JobNumbers {
+    pub lease: Option<Span>,
+    pub work: Option<Span>,
+    pub renew: Option<Span>,
+    pub servers: Option<u64>,
+    pub latency: Option<Span>,
+    pub write_timeout: Option<Span>,
+}
+
+/// The key `floor.HARM.FAULTS`.
+#[derive(Clone, Copy, Debug)]
+pub struct MarginFloor {
+    pub harm: &'static str,
+    pub faults: &'static str,
+    /// `None` if no size may do the harm.
+    pub least: Option<Span>,
+}
+
+/// The keys that all locks of a file share.
+struct Shared {
+    title: Option<String>,
+    use_case: Option<UseCase>,
+    obeys_deadline: bool,
+    headroom: Option<Span>,
+    environment: Environment,
+    lines: BTreeMap<String, usize>,
+}
+
+/// Whether a text is meant as a job file, and not as a scenario.
+pub fn is_job_file(text: &str) -> bool {
+    let (document, _) = DeTable::parse_recoverable(text);
+    let top = document.get_ref();
+    let variants = top.get("variant").and_then(|it| it.get_ref().as_table());
+    let has_floor = variants.into_iter().flatten().any(|(_, it)| it.get_ref().get("floor").is_some());
+    let has_key_of = |one: &keys::TableSpec, other: &keys::TableSpec| {
+        top.keys().any(|key| one.key(key.get_ref()).is_some() && other.key(key.get_ref()).is_none())
+    };
+    let lacks_title = top.contains_key("lock") && !top.contains_key("title");
+    has_floor
+        || has_key_of(&keys::ADVICE, &keys::TOP)
+        || lacks_title && !has_key_of(&keys::TOP, &keys::ADVICE)
+}
+
+/// Like [`parse_advice`](super::parse_advice), with the keys of a job.
+pub fn parse_job(
+    path: &str,
+    text: &str,
+    vocabulary: &Vocabulary,
+    logs: &Logs<'_>,
+) -> Result<JobFile, Diagnostics> {
+    let document = toml_text::document(path, text, &toml_text::ADVICE)?;
+    let mut diagnostics = Diagnostics::none(path, text);
+    let errors = &mut diagnostics;
+    let top = Section::open(&keys::ADVICE, document.get_ref(), 0..0, errors);
+    let numbers = top.section("job", errors).map(|it| numbers(&it, errors)).unwrap_or_default();
+    let section = top.section("environment", errors);
+    let mut environment = section.map(|it| environment::environment(&it, logs, errors)).unwrap_or_default();
+    // Of two figures for one thing, the harsher one counts.
+    if let Some(work) =
+        numbers.work.filter(|work| environment.holds.as_ref().is_none_or(|it| it.sample.max < *work))
+    {
+        let per_day = environment.holds.and_then(|it| it.per_day);
+        environment.holds = Some(HoldFigures { per_day, sample: TimeSample::up_to(work) });
+    }
+    let round_trip = numbers.latency.map(|latency| TimeSample::up_to(latency + latency));
+    environment.round_trip = round_trip.into_iter().chain(environment.round_trip).max_by_key(|it| it.max);
+    let shared = Shared {
+        title: top.word("title", errors).map(|word| word.text.to_owned()),
+        use_case: workload::workload_name("workload", &top, vocabulary, errors)
+            .and_then(|it| UseCase::of(&it)),
+        obeys_deadline: top.flag("obeys-deadline", errors).unwrap_or(false),
+        headroom: top.span("headroom", errors),
+        environment,
+        lines: key_lines(text, "", document.get_ref()),
+    };
+    let locks = locks(&top, &shared, vocabulary, errors);
+    if !diagnostics.is_empty() {
+        return Err(diagnostics.sorted());
+    }
+    assert!(!locks.is_empty(), "a file without a lock has an error");
+    Ok(JobFile { locks, numbers, lines: shared.lines })
+}
+
+fn numbers(section: &Section<'_>, errors: &mut Diagnostics) -> JobNumbers {
+    JobNumbers {
+        lease: section.span("lease", errors),
+        work: section.span("work", errors),
+        renew: section.span("renew", errors),
+        servers: section.count("servers", errors),
+        latency: section.span("latency", errors),
+        write_timeout: section.span("write-timeout", errors),
+    }
+}
+
+fn locks(
+    top: &Section<'_>,
+    shared: &Shared,
+    vocabulary: &Vocabulary,
+    errors: &mut Diagnostics,
+) -> Vec<JobLock> {
+    let variants = top.get("variant").and_then(|value| table_of("variant", value, errors));
+    let Some(variants) = variants.filter(|all| !all.is_empty()) else {
+        return Vec::from_iter(lock(top, None, shared, vocabulary, errors));
+    };
+    for key in keys::JOB_VARIANT.names().into_iter().filter(|key| top.get(key).is_some()) {
+        let message = format!("`{key}` belongs to no variant");
+        errors.add("no-variant", top.key_span(key), message, "never used", "move it into a `[variant.NAME]`");
+    }
+    let mut all = Vec::new();
+    for (name, value) in in_file_order(variants) {
+        if !words::is_name(name.text) {
+            let message = format!("{} is not a valid variant name", words::quote(name.text));
+            errors.add("bad-name", name.span.clone(), message, "not a name", words::NAME_HELP);
+        }
+        let section = Section::of(&keys::JOB_VARIANT, value, errors);
+        all.extend(section.and_then(|it| lock(&it, Some(name.text), shared, vocabulary, errors)));
+    }
+    all
+}
+
+fn lock(
+    section: &Section<'_>,
+    name: Option<&str>,
+    shared: &Shared,
+    vocabulary: &Vocabulary,
+    errors: &mut Diagnostics,
+) -> Option<JobLock> {
+    let variant = variants::advised(section, vocabulary, errors);
+    let floors = section.section("floor", errors);
+    let keeps_lock_floor = floors.as_ref().and_then(|it| floor::keeps_lock(it, errors));
+    let floor = floors.as_ref().map(|it| floor::floor(it, errors)).unwrap_or_default();
+    let margins = floors.as_ref().map(|it| margins(it, errors)).unwrap_or_default();
+    let longest_outage = floors.and_then(|it| it.span("outage", errors));
+    let mut variant = variant?;
+    variant.name = name.map_or(variant.name, str::to_owned);
+    let mut lines = shared.lines.clone();
+    lines.extend(key_lines(&errors.text, "", section.table));
+    let mut advice = Advice {
+        path: errors.path.clone(),
+        title: shared.title.clone(),
+        use_case: if variant.is_semaphore() { Some(UseCase::Pool) } else { shared.use_case },
+        variant,
+        obeys_deadline: shared.obeys_deadline,
+        headroom: shared.headroom,
+        environment: shared.environment.clone(),
+        floor,
+        keeps_lock_floor,
+        implied: None,
+        text: errors.text.clone(),
+        lines,
+    };
+    advice.implied = replicas::imply(&mut advice, vocabulary);
+    let line_of = |setting: &str| advice.line_of(&format!("settings.{setting}"));
+    advice.variant.unused = unused::of_lock(&advice.variant, vocabulary, &advice.text, &line_of);
+    let table = name.map_or(Vec::new(), |name| vec!["variant".to_owned(), name.to_owned()]);
+    Some(JobLock { advice, table, margins, longest_outage })
+}
+
+fn margins(floors: &Section<'_>, errors: &mut Diagnostics) -> Vec<MarginFloor> {
+    let mut all = Vec::new();
+    for harm in ["data", "two-holders"] {
+        let Some(section) = floors.section(harm, errors) else { continue };
+        for faults in keys::MARGINS.names() {
+            let least =
+                match section.get(faults).and_then(|value| floor::least(&section, faults, value, errors)) {
+                    None => continue,
+                    Some(LeastTolerance::UpTo(Quantity::Span(least))) => Some(least),
+                    Some(_) => None,
+                };
+            all.push(MarginFloor { harm, faults, least });
+        }
+    }
+    all
+}
