@@ -7,6 +7,7 @@ mod check;
 mod cli;
 #[path = "../sims/benches/support/heap_loop.rs"]
 mod heap_loop;
+mod jobs;
 mod layering;
 mod locks;
 mod released;

@@ -103,6 +103,20 @@ fn the_search_finds_failures_that_need_exact_times() {
     assert!(answer(wide).worst.is_some(), "only a split that is shorter than the lease does harm");
 }
 
+/// `margin` has lost an update with a pause of 936 ms.
+#[test]
+fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
+    let answer = Answer::of("drawn", &drawn(9, 133).text());
+    assert!(matches!(answer.margin(Harm::Data).unwrap().safe, Some(Safe::UpTo(0.8..0.936))), "{answer:?}");
+}
+
+/// Each new leader starts the lease again. A longer partition would let it run out.
+#[test]
+fn partitions_that_end_just_before_the_lease_keep_a_dead_lock_alive() {
+    let wide = Setting { size: (3.591_167, 40.699_89), clients: 2, servers: 3, ..drawn(8, 141) };
+    assert_eq!(Answer::of("drawn", &wide.text()).worst, Some(Harm::Progress));
+}
+
 /// Plain runs have shown each of these harms, at these sizes.
 #[test]
 fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {

@@ -6,6 +6,6 @@ mod commands;
 mod follows;
 mod inputs;
 mod output;
-mod scenario_workflow;
+pub mod scenario_workflow;
 pub mod stopping;
-mod workflows;
+pub mod workflows;

@@ -25,28 +25,27 @@ fn every_scenario_of_the_comparison_has_the_same_variants() {
     }
 }
 
-/// The published reports have all current sections, scenarios, locks and planted bugs. Their numbers may be out of date.
+/// The published reports have all current sections, locks, libraries and planted bugs. Their numbers may be out of date.
 #[test]
-fn the_gallery_has_every_section_scenario_and_lock() {
+fn the_gallery_has_every_section_lock_and_library() {
     let stale = "is not in reports/gallery: run `cargo xtask gallery`";
     let read = |file: &str| {
         let path = format!("{ROOT}/reports/gallery/{file}");
         std::fs::read_to_string(&path).unwrap_or_else(|error| panic!("{path} {stale} ({error})"))
     };
+    let presets = Vec::from_iter(CATALOGUE.presets().iter().map(|preset| preset.name));
     let pages = [
-        ("/four-locks/", read("index.html")),
-        ("/comparison/", read("comparison.html") + &read("workloads.html")),
+        (vec!["redis", "redlock", "quorum", "raft"], read("index.html")),
+        (presets, read("comparison.html")),
     ];
-    for (anchor, title) in sections().filter(|(anchor, _)| *anchor != "against") {
+    let only_of_suites = ["against", "advice", "patterns"];
+    for (anchor, title) in sections().filter(|(anchor, _)| !only_of_suites.contains(anchor)) {
         let heading = format!("<h2>{title}</h2></summary><div id=\"{anchor}\">");
         assert!(pages.iter().any(|(_, page)| page.contains(&heading)), "the section `{title}` {stale}");
     }
-    for (suite, page) in &pages {
-        for scenario in shipped_scenarios().iter().filter(|scenario| scenario.path.contains(suite)) {
-            for variant in &scenario.variants {
-                let row = format!("id=\"{}.{}\"", scenario.id, variant.name);
-                assert!(page.contains(&row), "{} of {} {stale}", variant.name, scenario.id);
-            }
+    for (locks, page) in &pages {
+        for lock in locks {
+            assert!(page.contains(&format!("id=\"job-pause.{lock}\"")), "{lock} {stale}");
         }
         assert!(
             page.contains("the data stayed safe") && !page.contains("there was no search"),

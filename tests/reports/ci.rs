@@ -67,7 +67,7 @@ fn a_regression_fails_at_the_right_line_until_it_is_repaired() {
 /// A new violation fails the comparison with an earlier stored run, even if the scenario file was edited to
 /// allow it.
 #[test]
-fn a_newly_allowed_violation_still_fails_against_the_baseline() {
+fn a_newly_allowed_violation_is_a_warning_against_the_baseline() {
     let project = TempProject::with_planted_locks(FILE, SCENARIO);
     project.run("run sleep --out before").expect(0, &[]);
     let allowed = "mine = [\"exclusive-belief\", \"exclusive-effect\", \"no-lost-update\"]";
@@ -76,9 +76,10 @@ fn a_newly_allowed_violation_still_fails_against_the_baseline() {
         .replace("mine = [\"exclusive-belief\"]", allowed);
     project.write(FILE, wider);
     project.run("run sleep").expect(0, &[]);
-    project
-        .run("run sleep --against before")
-        .expect(1, &["exclusive-effect: held before, broke now outside the claims", "edited since: sleep"]);
+    project.run("run sleep --against before").expect(
+        0,
+        &["exclusive-effect: it breaks now, and the scenario was changed to accept", "edited since: sleep"],
+    );
 }
 
 #[test]

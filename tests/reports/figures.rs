@@ -191,7 +191,7 @@ impl Suite {
         let table = between(page, "<table class=\"locks\">", "</table>").next().expect("there is a grid");
         for ((name, _), row) in self.variants.iter().zip(between(table, "<th scope=\"row\">", "</tr>")) {
             for (id, cell) in self.ids().iter().zip(between(row, "<td ", "</td>")) {
-                let words = without_tags(&cell[cell.find("<a").unwrap()..]);
+                let words = without_tags(&cell[cell.find("<a").unwrap()..]).replace("no harm", "held");
                 stored[&((*id).to_owned(), (*name).to_owned())].assert_cell(&words);
                 assert_eq!(cell.contains("is-good"), words.contains("held"), "{cell}");
             }

@@ -1,6 +1,7 @@
 //! Tests `fencepost compare` with the numbers of a job.
 
 use crate::support::TempProject;
+use fencepost_model::Span;
 use serde_json::Value;
 use std::collections::BTreeMap;
 
@@ -29,7 +30,7 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
     let text = in_one_line(
         &project
             .run("compare redis --lease 6s --work 1s --out job")
-            .expect(0, &["fencepost run job/scenarios --grid"]),
+            .expect(0, &["fencepost compare job/lock.toml"]),
     );
     // The margin of a pause is the lease minus the work and a few slow messages, rounded down.
     for part in [
@@ -37,9 +38,9 @@ fn the_stored_scenarios_give_the_same_margins_and_each_cure_works() {
         "redis restart < 1 s safe cut > 780 ms jump > 4.9 s pause > 4.9 s",
         "redis-fenced restart < 1 s safe safe safe safe",
         "refused holders redis-fenced: any crash",
-        "late write the time-out of a write, not the lease",
-        "pause the lease minus the work",
-        "Sync each write to disk",
+        "--write-timeout 1s → 4s gives cut > 3.1 s",
+        "ttl 6s → 12s gives jump > 10 s and pause > 10 s",
+        "persistence none → aof-always gives no damage",
     ] {
         assert!(text.contains(part), "{part}: {text}");
     }
@@ -123,13 +124,24 @@ fn one_restart_or_one_jump_breaks_redlock() {
 /// TCP sends a write again after 0.2, 0.4, 0.8, 1.6, 3.2 and 6.4 s.
 #[test]
 fn a_late_write_follows_its_time_out_and_a_partition_follows_the_lease() {
-    let late =
-        |options| safe_seconds(&answers(&format!("redis-fenced,redis {options}"), "redis")["late write"]);
-    assert!((0.7..=0.8).contains(&late("--lease 10m")));
-    assert!((3.0..=3.2).contains(&late("--write-timeout 4s")));
+    // With `--accept`, no time goes into cures.
+    let margin = |lock: &str, job: &str, column: &str| {
+        let project = TempProject::new();
+        project.write("lock.toml", format!("lock = {lock}\njob = {{ {job} }}"));
+        project.run("compare lock.toml --accept").expect(0, &[]);
+        let file: toml::Table = project.read("lock.toml").parse().unwrap();
+        file["floor"]["data"][column].as_str().unwrap().parse::<Span>().unwrap().0 as f64 / 1e9
+    };
+    assert!((0.7..=0.8).contains(&margin("'redis'", "lease = '10m'", "late-write")));
+    assert!(
+        (3.0..=3.2)
+            .contains(&safe_seconds(&answers("coordinator --write-timeout 4s", "coordinator")["late write"]))
+    );
     let cut = |lease: u32| {
-        let command = format!("redisson-rlock --lease {lease}s --work {}s", 2 * lease);
-        safe_seconds(&answers(&command, "redisson-rlock")["partition"])
+        let job = format!("lease = '{lease}s', work = '{}s'", 2 * lease);
+        let size = margin("{ preset = 'redisson-rlock' }", &job, "partition");
+        assert!(size < f64::from(lease));
+        size
     };
     assert!(cut(30) > 1.5 * cut(15));
 }
@@ -171,7 +183,7 @@ fn wrong_numbers_and_names_are_refused_and_nothing_is_written() {
         ("redls", "did you mean `redis`?"),
         ("redlock-fenced", "has no fencing tokens"),
         ("redis raft --servers 99", "`raft` cannot take `--servers 99`"),
-        ("redis --servers 5", "it has 1 server"),
+        ("coordinator --servers 5", "it has 1 server"),
         ("redis consul-lock --lease 1s", "`consul-lock` cannot take `--lease 1s`"),
         ("sql-row --lease 1s", "it has no lease"),
     ] {

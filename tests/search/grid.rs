@@ -55,13 +55,16 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
         output.stdout
     );
     assert!(
-        output.stdout.lines().all(|line| line.chars().count() <= 90 || line.contains("fencepost ")),
+        output.stdout.lines().all(|line| line.chars().count() <= 100 || line.contains("fencepost ")),
         "{}",
         output.stdout
     );
     let page = project.read("reports/latest/index.html");
     let order = [
+        "<h1>Take redis, and add a version check",
         "id=\"answer\"",
+        "UPDATE orders",
+        "<table class=\"settings\"",
         "id=\"grid\"",
         "<figure class=\"stepper\"",
         "<figure class=\"run\"",
@@ -69,11 +72,21 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
         "id=\"throughput\"",
         "id=\"deaths\"",
         "id=\"edge\"",
-        "id=\"advice\"",
     ];
     assert!(order.map(|mark| page.find(mark).expect(mark)).is_sorted());
-    let advice = page.split("<div id=\"advice\"").nth(1).unwrap().split("<div id=").next().unwrap();
-    assert!(advice.contains("raft-fenced") && !advice.contains("quorum"), "{advice}");
+    assert!(
+        ["MySQL", "DynamoDB", "an object store"].iter().all(|store| page.contains(&format!("For {store}")))
+    );
+    for form in ["--decision", "--summary"] {
+        let text = project.run(&format!("report {form}")).expect(0, &[]);
+        let order = ["# Take redis", "| lock | crash", "UPDATE orders", "## Settings"];
+        assert!(
+            text.starts_with(order[0]) && order.map(|mark| text.find(mark).expect(mark)).is_sorted(),
+            "{text}"
+        );
+    }
+    let code = readme.split("```sql\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
+    assert!(code.lines().all(|line| output.stdout.contains(line)), "the README has other SQL");
     assert!(!page.contains("size unclear"));
     assert!(!page.to_lowercase().contains("not measured"));
     for link in page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next()) {

@@ -6,7 +6,7 @@ use crate::support::advice::THOROUGH;
 use fencepost::advise::{AdviceResult, AdviseOptions, PlaceSample, advise, headroom_losses};
 use fencepost::scenario::parse_advice;
 use fencepost::{StopFlag, report};
-use fencepost_scenario::keys::{ADVICE, KeySpec, TableSpec};
+use fencepost_scenario::keys::{ADVICE, JOB_KEYS, KeySpec, TableSpec};
 use toml::Table;
 
 /// A lock that tolerates its environment.
@@ -87,9 +87,10 @@ fn check(base: &Table) {
     let usual = [false, true].map(|with_run| outcome(base, with_run).0);
     let listed = with(base, "environment.pause", "{ from = 'pauses.csv', column = 'a', unit = 'ms' }");
     let (all, mut silent) = (paths(&ADVICE, ""), Vec::new());
-    // `format` has only one valid value.
-    assert_eq!(fencepost_scenario::ADVICE_FORMAT, 1);
-    for path in all.iter().filter(|path| *path != "format") {
+    // All formats are read alike. `parse_advice` refuses the keys of a job, which `tests/jobs` tests.
+    for path in
+        all.iter().filter(|path| *path != "format" && !JOB_KEYS.iter().any(|key| path.starts_with(key)))
+    {
         let with_run = path.contains("round-trip");
         let (before, changed) = match path.rsplit('.').next() {
             Some("from") => (usual[0].clone(), listed.clone()),

@@ -152,8 +152,16 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
         Selection::resolve(&catalogue, &ScenarioIndex::built_in(&catalogue), &RunRequest::of(&["mine"]));
     let selection = selection.unwrap_or_else(|refused| panic!("{text}\n{refused}"));
     let scenario = &selection.scenarios[0].scenario;
-    let mut result =
-        format!("{:?}", (&scenario.title, &scenario.about, &scenario.cure, scenario.expect.unasked()));
+    let mut result = format!(
+        "{:?}",
+        (
+            &scenario.title,
+            &scenario.about,
+            &scenario.cure,
+            scenario.expect.unasked(),
+            scenario.expect.accepted_margin
+        )
+    );
     let (mut named, options) =
         (Vec::new(), SweepOptions { seeds: Some(Seeds::first(3)), ..SweepOptions::default() });
     sweep(&catalogue, &selection, options, &StopFlag::new(), &mut |event| {

@@ -1,6 +1,7 @@
 //! Compares the SQL database model with real PostgreSQL and MariaDB servers.
 
 mod pair;
+mod recipes;
 mod sequence;
 mod text;
 mod wire;

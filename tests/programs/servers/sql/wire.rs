@@ -14,6 +14,11 @@ pub struct WireReply {
 }
 
 pub fn log_in(server: &mut RealServer, dialect: Dialect) -> StoreLink {
+    log_in_counting(server, dialect, true)
+}
+
+/// With `matched`, MySQL counts the rows that a statement has matched, and otherwise those that it has changed.
+pub fn log_in_counting(server: &mut RealServer, dialect: Dialect, matched: bool) -> StoreLink {
     let link = server.connect();
     let hello = match dialect {
         Dialect::Postgres => with_length(b"\0\x03\0\0user\0postgres\0\0"),
@@ -21,9 +26,9 @@ pub fn log_in(server: &mut RealServer, dialect: Dialect) -> StoreLink {
             server
                 .reply(link, |bytes| (!std::mem::take(bytes).is_empty()).then_some(()))
                 .expect("a greeting");
-            // The MySQL capability flags ask for matched rather than changed row counts, an initial database,
-            // and protocol 4.1.
-            packet(1, &[b"\x0b\x82\0\0\0\0\0\x01\x08", &[0; 23][..], b"root\0\0test\0"].concat())
+            // The other capability flags ask for an initial database, and protocol 4.1.
+            let flags = [if matched { 0x0b } else { 0x09 }, 0x82];
+            packet(1, &[&flags[..], b"\0\0\0\0\0\x01\x08", &[0; 23], b"root\0\0test\0"].concat())
         }
     };
     server.send(link, &hello);

@@ -1,0 +1,96 @@
+//! `fencepost compare` with a job file.
+
+use super::{annotations, edit, event};
+use crate::support::TempProject;
+
+const FILE: &str = "lock.toml";
+
+/// A project whose job has today's margins as floors, with a stored run `before`.
+fn guarded(text: &str) -> TempProject {
+    let project = TempProject::new();
+    project.write(FILE, text);
+    project.run("compare lock.toml --accept --out before").expect(0, &["Passed"]);
+    project
+}
+
+#[test]
+fn of_several_changes_only_the_cause_is_blamed_and_the_named_lease_restores_the_margin() {
+    let project = guarded(
+        "lock = 'coordinator'\n[job]\nlease = '6s'\nwork = '2s'  # the export\nwrite-timeout = '1s'\n",
+    );
+    edit(&project, FILE, "work = '2s'", "work = '3s'");
+    edit(&project, FILE, "timeout = '1s'", "timeout = '1100ms'");
+    let text = project.run("compare lock.toml --against before --format github").expect(1, &[]);
+    let [error] = annotations(&text, "error")[..] else { panic!("{text}") };
+    for part in [
+        "file=lock.toml,line=5,",
+        "job.work 2s → 3s::",
+        "pause > 3.9 s before, pause > 2.9 s now",
+        "was lost",
+        "a lease of 7s",
+    ] {
+        assert!(error.contains(part), "{part}: {error}");
+    }
+    let weakened = project.read(FILE);
+    edit(&project, FILE, "lease = '6s'", "lease = '7s'");
+    project.run("compare lock.toml --against before").expect(0, &["Passed"]);
+
+    project.write(FILE, weakened);
+    project.run("compare lock.toml --accept").expect(1, &["(floor: 3.9s)"]);
+    let text =
+        project.run("compare lock.toml --accept-weaker --against before --format github").expect(0, &[]);
+    assert!(
+        annotations(&text, "warning").iter().any(|it| it.contains("`floor.data.pause` from 3.9s to 2.9s")),
+        "{text}"
+    );
+    assert!(project.read(FILE).contains("work = '3s'  # the export"));
+}
+
+#[test]
+fn a_longer_outage_fails_only_beyond_the_limit_and_an_improvement_never_does() {
+    let project = guarded("lock = 'coordinator'\n[job]\nlease = '3s'\nwork = '1s'\n[floor]\noutage = '8s'\n");
+    edit(&project, FILE, "lease = '3s'", "lease = '6s'");
+    let output = project.run("compare lock.toml --against before");
+    output.expect(0, &["the longest outage grows from 3.", "fencepost compare lock.toml --accept`"]);
+    edit(&project, FILE, "lease = '6s'", "lease = '9s'");
+    project.run("compare lock.toml").expect(1, &["`floor.outage` allows 8s"]);
+}
+
+#[test]
+fn measurements_stand_beside_the_margins_and_no_floor_goes_unchecked() {
+    let project = TempProject::new();
+    let job =
+        "lock = 'coordinator'\njob.lease = '3s'\nenvironment = { holds.max = '1s', pause.max = '4s' }\n";
+    project.write(FILE, format!("{job}floor = {{ pause = '5s', data.other-faults = 'safe' }}"));
+    let output = project.run("compare lock.toml --format json --out job");
+    let findings = event(&output, "finished")["findings"].clone();
+    assert_eq!(
+        (output.code, &findings[0]["what"], &findings[1]["status"]),
+        (1, &"floor.pause".into(), &"unclear".into())
+    );
+    let page = project.read("job/index.html");
+    assert!(
+        page.contains("you have measured")
+            && page.contains("Your measured pause of 4 s is beyond the margin")
+    );
+    project.run("advise lock.toml --gate").expect(254, &["fencepost compare lock.toml"]);
+}
+
+#[test]
+fn a_wrong_job_is_refused_before_any_run() {
+    for (text, args, message) in [
+        ("lock = 'redis'\nsettings.ttl = '5s'\njob.lease = '9s'", "", "`[job]` contradicts `ttl`"),
+        ("lock = 'sql-row'\njob.lease = '9s'", "", "cannot take `job.lease 9s`"),
+        ("lock = 'redis'\njob.leese = '9s'", "", "did you mean `lease`?"),
+        ("lock = 'redis'\nfloor.data.pause = 'save'", "", "did you mean `safe`?"),
+        ("gate = 'token'\nvariant.a.lock = 'raft'", "", "`gate` belongs to no variant"),
+        ("format = 3\nlock = 'redis'\n[job]", "", "format 3"),
+        ("lock = 'redis'\n[job]", "--lease 3s", "names all locks and numbers itself"),
+        ("lock = 'redis'\n[job]", "--against lock.toml", "not a whole run of a job file"),
+    ] {
+        let project = TempProject::new();
+        project.write(FILE, text);
+        project.run(&format!("compare lock.toml --out job {args}")).expect(254, &[message]);
+        assert_eq!(project.file_count(), 1);
+    }
+}

@@ -1,0 +1,86 @@
+//! The steps of the workflow for job files, in a Git repository with pull requests.
+
+use super::{annotations, edit};
+use crate::cli::scenario_workflow::{commit, commit_to_main, git};
+use crate::cli::workflows::release;
+use crate::support::{CommandOutput, GitHubEvent, ROOT, TempProject, command_in, run_workflow_on};
+
+const WORKFLOW: &str = ".github/workflows/fencepost-job.yml";
+const APPLICATION: &str = "application.yml";
+const JOB: &str = "lock.toml";
+
+#[test]
+#[ignore = "needs shell, git"]
+fn a_pull_request_that_narrows_a_margin_is_red_and_any_other_is_green() {
+    let project = TempProject::new();
+    git(&project, "init --quiet");
+    project.write(APPLICATION, "password: hunter2\nlock:\n  wait: 30s\n  lease: 30s\n");
+    project.run("compare coordinator-fenced --lease 30s --work 20s --out job").expect(0, &[]);
+    project.write(JOB, project.read("job/lock.toml"));
+    edit(&project, JOB, "lease = \"30s\"", "lease = { from = 'application.yml', key = 'lock.lease' }");
+    project.run(&format!("new workflow --binary {}", release(&project))).expect(0, &[WORKFLOW]);
+    let main = commit_to_main(&project);
+    let pull_request = |edits: &[(&str, &str, &str)], code| {
+        git(&project, &format!("reset --quiet --hard {main}"));
+        edits.iter().for_each(|(file, old, new)| edit(&project, file, old, new));
+        commit(&project);
+        let (output, artifacts) =
+            run_workflow_on(GitHubEvent::PullRequest { base: "main" }, project.folder.path(), WORKFLOW);
+        assert!(artifacts.path("fencepost/lock/index.html").is_file(), "{}", output.stdout);
+        assert_eq!(CommandOutput::of(&mut command_in(&artifacts.folder, "grep", "-r hunter2 .")).code, 1);
+        output.expect(code, &[])
+    };
+    for (change, cause) in [
+        ((APPLICATION, "lease: 30s", "lease: 21s"), "application.yml:4: coordinator: lock.lease 30s → 21s"),
+        ((JOB, "work = \"20s\"", "work = \"25s\""), "job.work 20s → 25s"),
+        ((JOB, "gate = \"token\"", ""), "gate token → not set"),
+    ] {
+        let text = pull_request(&[change], 1);
+        assert!(text.lines().take(3).any(|line| line.contains(cause)), "{text}");
+        assert_eq!(annotations(&text, "error").len(), 1, "{text}");
+    }
+    pull_request(&[(APPLICATION, "lease: 30s", "lease: 1m")], 0);
+    let reordered =
+        (APPLICATION, "  wait: 30s\n  lease: 30s", "  # For the export\n  lease: PT30S\n  wait: 30s");
+    assert!(!pull_request(&[reordered, (JOB, "[job]", "# Nightly\n[job]")], 0).contains("::"));
+}
+
+#[test]
+fn the_workflow_fits_what_the_repository_has() {
+    for (file, text, kind) in [
+        ("billing/export.toml", "lock = 'redis'\njob.work = '1s'", "job"),
+        ("lock.toml", "lock = 'redis'\nfloor.pause = '1s'", "advice"),
+        ("scenarios/s.toml", "title = 't'\nvariant.it.lock = 'redis'", "scenarios"),
+        ("other.toml", "[job]\nname = 'of another tool'", "advice"),
+    ] {
+        let project = TempProject::new();
+        project.write(file, text);
+        project
+            .run("new workflow --binary https://example.org/f.tar.gz")
+            .expect(0, &[&format!("fencepost-{kind}.yml")]);
+    }
+}
+
+/// Each block of text is a part of what the command before it prints. A block of YAML or TOML names its file in its first line.
+#[test]
+fn the_tutorial_shows_what_its_commands_print() {
+    let (project, mut printed) = (TempProject::new(), String::new());
+    let tutorial = std::fs::read_to_string(format!("{ROOT}/docs/tutorial.md")).unwrap();
+    for block in tutorial.split("```").skip(1).step_by(2) {
+        match block.split_once('\n').unwrap() {
+            ("sh", commands) => {
+                for command in commands.lines().map(|line| line.strip_prefix("fencepost ").unwrap()) {
+                    let output = project.run(
+                        &command
+                            .replace("new workflow", "new workflow --binary https://example.org/f.tar.gz"),
+                    );
+                    assert!(output.code <= 1, "{command}: {}", output.stderr);
+                    printed = output.stdout;
+                }
+            }
+            ("text", shown) => assert!(printed.contains(shown), "the tutorial needs a part of:\n{printed}"),
+            (_, file) => project.write(file.lines().next().unwrap().trim_start_matches("# "), file),
+        }
+    }
+    assert!(printed.starts_with("Failed"), "{printed}");
+}
