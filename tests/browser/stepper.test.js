@@ -75,6 +75,7 @@ testPage('the mouse steps, scrubs, zooms and filters', 'split-brain.html', {}, a
   await page.locator('.rows li.violation').first().click();
   assert.equal(await position(page), start);
 
+  await machine(page, 'c1').locator('.track').hover();
   const track = await machine(page, 'c1').locator('.track').boundingBox();
   await page.mouse.move(track.x + track.width / 2, track.y + 5);
   await page.mouse.down();

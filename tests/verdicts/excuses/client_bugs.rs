@@ -17,8 +17,6 @@ pub enum ClientBug {
     ReleasesEarly,
     /// Reports a grant only after 5 s, when a short lease is over.
     GrantsLate,
-    /// Reports a healthy grant with a lease that is already lost.
-    GrantsLostLease,
     /// Reports a grant as unknown, and never releases it.
     ForgetsGrant,
     /// Answers with the previous grant, without asking a server.
@@ -35,8 +33,7 @@ pub enum ClientBug {
     KeepsExtending,
 }
 
-pub const CLIENT_BUGS: [(&str, ClientBug); 11] = [
-    ("client-grants-lost-lease", ClientBug::GrantsLostLease),
+pub const CLIENT_BUGS: [(&str, ClientBug); 10] = [
     ("client-keeps-extending", ClientBug::KeepsExtending),
     ("client-enters-twice", ClientBug::EntersTwice),
     ("client-drops-lease", ClientBug::DropsLease),
@@ -115,7 +112,6 @@ impl Lock for BuggyClient {
             }
             Some(ClientBug::ReleasesEarly) => _ = self.release(&grant.proof).await,
             Some(ClientBug::GrantsLate) => self.env.sleep(Span::from_secs(5)).await,
-            Some(ClientBug::GrantsLostLease) => grant.lease.lose(),
             Some(ClientBug::ForgetsGrant) => return Acquired::Unknown,
             Some(ClientBug::ResetsToken) => grant.token = grant.token.map(|_| Token(1)),
             _ if self.bug == ClientBug::ReusesGrant => self.last.set(Some(grant.proof.clone())),

@@ -184,6 +184,7 @@ fn acquire(redis: &mut RealServer, link: StoreLink) -> u64 {
     (0..5).find_map(attempt).expect("the lease runs out")
 }
 
+#[expect(clippy::disallowed_methods, reason = "a real server, outside any run")]
 fn check(mut orders: Orders, store: DataStore, session_lock: &str) {
     // Each traced server needs a thread of its own.
     let (sender, tokens) = std::sync::mpsc::sync_channel(0);
