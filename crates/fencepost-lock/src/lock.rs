@@ -133,6 +133,19 @@ pub enum Released {
     Unknown,
 }
 
+impl<T> Reply<T> {
+    /// Converts the store's reply to a release request into a `Released`. `was_held` inspects the reply, and
+    /// returns whether the caller still held the lock.
+    pub fn released_if(self, was_held: impl FnOnce(T) -> bool) -> Released {
+        match self.map(was_held) {
+            Reply::Done(true) => Released::Released,
+            Reply::Done(false) => Released::NotHeld,
+            Reply::Refused => Released::Unreachable,
+            Reply::Unknown => Released::Unknown,
+        }
+    }
+}
+
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Status {
     Free,

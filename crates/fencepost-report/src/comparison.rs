@@ -1,10 +1,10 @@
 //! Describes what changed between two sweeps.
 
-use crate::ci::review::changes_in_words;
 use crate::formatting::{counted, distinct, thousands};
 use crate::grid::margin;
 use crate::grid::words::some_of;
 use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
+use crate::setting_changes::changes_in_words;
 use fencepost_explore::grid::Outage;
 use fencepost_explore::job::Tolerated;
 use fencepost_sweep::Harm;

@@ -33,6 +33,7 @@ pub mod remedies;
 mod replay;
 pub mod search;
 pub mod sentence;
+mod setting_changes;
 pub mod shrunk;
 pub mod stored;
 mod terminal;

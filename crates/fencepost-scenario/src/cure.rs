@@ -1,8 +1,12 @@
 //! The changes to a program that can keep a second holder from the data. `compare`, `remedies` and `advise` try them.
 
-use crate::{Adjustment, FENCED, Variant, Vocabulary};
+use crate::{Adjustment, Variant, Vocabulary};
 use fencepost_model::property_name::{FENCING, NO_LOST_UPDATE};
 use fencepost_model::{Alternative, Assumption, ClaimContext, Gate, WorkloadPlan};
+
+/// The end of the name of a lock whose resource checks fencing tokens.
+#[doc(hidden)]
+pub const FENCED: &str = "-fenced";
 
 pub(crate) const SAME_TRANSACTION_HELP: &str = "this gate needs the lock of a database session, such as `postgres-advisory`, without a standby and without `commit`";
 

@@ -86,7 +86,7 @@ pub use advice::{
     parse_job,
 };
 pub use chosen_preset::ChosenPreset;
-pub use cure::Cure;
+pub use cure::{Cure, FENCED};
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use draw::PlanSeries;
 pub use expect::Expectations;
@@ -94,7 +94,6 @@ pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
 pub use follows::Follows;
 pub use gc_log::{GcLog, parse_gc_log};
-pub use named_lock::FENCED;
 pub use parse::parse;
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use scenario::Scenario;

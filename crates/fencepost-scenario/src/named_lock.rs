@@ -4,10 +4,6 @@ use crate::preset::converted;
 use crate::{ChosenPreset, Cure, Variant, Vocabulary};
 use fencepost_model::{Gate, SettingSpec, SettingValue, Settings};
 
-/// The end of the name of a lock whose resource checks fencing tokens.
-#[doc(hidden)]
-pub const FENCED: &str = "-fenced";
-
 impl Vocabulary {
     /// The lock, real system or preset of this name with its defaults, or one of them with a cure, such as `raft-fenced`.
     #[doc(hidden)]

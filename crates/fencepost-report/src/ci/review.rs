@@ -4,6 +4,7 @@ use super::{CiFinding, RunVerdict};
 use crate::formatting::{counted, distinct, list};
 use crate::grid::margin::{size, tolerated};
 use crate::paint::{BAD, GOOD, UNCLEAR, paint};
+use crate::setting_changes::{changes_in_words, way_back};
 use crate::width::wrapped;
 use fencepost_advise::job::ColumnLimit;
 use fencepost_advise::job::guard::{GuardResult, Loss, Notice, NoticeLevel, Place, Regression};
@@ -13,26 +14,6 @@ use fencepost_sweep::{Exit, RowStatus};
 
 /// The number of further results that the review of a suite names.
 const MOST_EFFECTS: usize = 12;
-
-/// For example `ttl 30s → 21s`.
-pub(crate) fn changes_in_words(changes: &[SettingChange]) -> String {
-    list(
-        changes
-            .iter()
-            .map(|it| format!("{} {} → {}", it.key, value(it.before.as_deref()), value(it.now.as_deref()))),
-    )
-}
-
-fn value(text: Option<&str>) -> &str {
-    text.map_or("not set", |it| it.trim_matches('"'))
-}
-
-fn way_back(changes: &[SettingChange]) -> String {
-    list(changes.iter().map(|change| match &change.before {
-        Some(before) => format!("set `{}` back to {}", change.key, value(Some(before))),
-        None => format!("remove `{}`", change.key),
-    }))
-}
 
 pub(crate) fn headline(guard: &GuardResult, verdict: &RunVerdict<'_>) -> String {
     let file = &guard.file;

@@ -1,8 +1,8 @@
 //! Says which setting sets each margin and the longest outage, by what a run with another value has shown.
 
-use crate::ci::review::changes_in_words;
 use crate::formatting::{distinct, list};
 use crate::grid::margin::tolerated;
+use crate::setting_changes::changes_in_words;
 use fencepost_advise::job::{GuardedHarm, JobAnswer, RowAnswer, ShorterOutage};
 use fencepost_explore::grid::{FaultFamily, GridTable};
 use fencepost_explore::job::Tolerated;
