@@ -7,7 +7,7 @@ use fencepost::{StopFlag, report};
 use fencepost_model::property_name::{
     EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, NO_LOST_UPDATE, PROGRESS,
 };
-use fencepost_model::{Gate, Hazard, Span};
+use fencepost_model::{Gate, Hazard, Span, ToleratedAmount};
 
 struct RemedyReport {
     remedies: Remedies,
@@ -194,4 +194,16 @@ fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
     for claim in ["You do not need this lock", "Stops all harm"] {
         assert!(!without.contains(claim), "{without}");
     }
+}
+
+#[test]
+fn a_version_check_covers_a_failover_only_if_a_forgotten_release_expires() {
+    let is_covered = |preset: &str, gate: &str| {
+        let advised =
+            Advised::ordinary(&format!("lock = {{ preset = '{preset}', replicas = 1 }}\ngate = '{gate}'"));
+        let formula = advised.row(Hazard::Failover).formula.as_ref();
+        formula.is_some_and(|it| it.limit == ToleratedAmount::Everything)
+    };
+    assert!(is_covered("redisson-rlock", "if-version"));
+    assert!(!is_covered("redis-py", "if-version"));
 }

@@ -168,7 +168,16 @@ impl<'a> Study<'a> {
         let context = ClaimContext { settings: &variant.settings, gate: variant.gate, workload: &workload };
         let (round_trip, retransmit) = (self.calm.round_trip, network.retransmit);
         let all = variant.descriptor.tolerances_for(&ToleranceContext { context, round_trip, retransmit });
-        all.into_iter().find(|tolerance| tolerance.hazard == hazard)
+        let frees_itself =
+            all.iter().any(|it| it.hazard == Hazard::Death && it.limit != ToleratedAmount::Nothing);
+        let mut tolerance = all.into_iter().find(|tolerance| tolerance.hazard == hazard)?;
+        // A failover can lose a grant or a release. The version check covers the first, and expiry the second.
+        let needs_no_lock = variant.gate.checks_versions() && variant.provider.is_none();
+        if hazard == Hazard::Failover && needs_no_lock && frees_itself && variant.promises_safe_data() {
+            tolerance.limit = ToleratedAmount::Everything;
+            tolerance.arithmetic = format!("gate {}: what comes too late is refused", variant.gate.word());
+        }
+        Some(tolerance)
     }
 
     /// The result for one hazard, and the number of runs that it took.
