@@ -45,7 +45,10 @@ fn the_gallery_has_every_section_lock_and_library() {
     }
     for (locks, page) in &pages {
         for lock in locks {
-            assert!(page.contains(&format!("id=\"job-pause.{lock}\"")), "{lock} {stale}");
+            for scenario in ["crash", "crash-holder", "partition", "skew-clients", "pause", "work"] {
+                let row = format!("id=\"job-{scenario}.{lock}\"");
+                assert!(page.contains(&row), "{lock} of job-{scenario} {stale}");
+            }
         }
         assert!(
             page.contains("the data stayed safe") && !page.contains("there was no search"),
