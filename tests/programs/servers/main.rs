@@ -7,6 +7,7 @@
 
 mod etcd;
 mod lockstep;
+mod operations;
 mod real_server;
 mod redis;
 mod sequences;
