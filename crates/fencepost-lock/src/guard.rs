@@ -52,6 +52,9 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
             LeaseChange::Renewed(deadline) => env.report_renewal(tenure, deadline),
             LeaseChange::Lost => env.report_loss(tenure),
         });
+        if lease.is_lost() {
+            owner.env.report_loss(tenure);
+        }
         let begin = || Rc::new(Transaction::new(owner, (lock, tenure, tag), token));
         let transaction = owner.plan.commit.is_transaction().then(begin);
         let (sequence, open) = (Cell::new(0), true);

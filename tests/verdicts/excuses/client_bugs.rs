@@ -25,6 +25,8 @@ pub enum ClientBug {
     ResetsToken,
     /// Gives up a healthy lease after 2 s.
     DropsLease,
+    /// Returns a lease that it has marked as lost already.
+    GrantsLost,
     /// Fails every acquire after its tenth grant, as if it had leaked its connections.
     WearsOut,
     /// Counts a nested acquire twice.
@@ -33,9 +35,10 @@ pub enum ClientBug {
     KeepsExtending,
 }
 
-pub const CLIENT_BUGS: [(&str, ClientBug); 10] = [
+pub const CLIENT_BUGS: [(&str, ClientBug); 11] = [
     ("client-keeps-extending", ClientBug::KeepsExtending),
     ("client-enters-twice", ClientBug::EntersTwice),
+    ("client-grants-lost", ClientBug::GrantsLost),
     ("client-drops-lease", ClientBug::DropsLease),
     ("client-wears-out", ClientBug::WearsOut),
     ("client-reuses-grant", ClientBug::ReusesGrant),
@@ -110,6 +113,7 @@ impl Lock for BuggyClient {
                     lease.lose();
                 });
             }
+            Some(ClientBug::GrantsLost) => grant.lease.lose(),
             Some(ClientBug::ReleasesEarly) => _ = self.release(&grant.proof).await,
             Some(ClientBug::GrantsLate) => self.env.sleep(Span::from_secs(5)).await,
             Some(ClientBug::ForgetsGrant) => return Acquired::Unknown,
