@@ -4,13 +4,24 @@ use crate::shared::contender_queue::{Admission, ContenderQueue};
 use crate::stores::log::properties;
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, Plan, Roster, UnusedSettings};
+use fencepost_model::{Descriptor, Plan, Roster, SettingValue, UnusedSettings};
 use fencepost_sim::{ClientContext, Projection, Server, SimSystem};
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// The constructors of all locks in one folder. Each folder has a constant `SYSTEMS` of this type, from which
 /// the catalogue is built.
 pub(crate) type Systems = &'static [fn() -> SystemParts];
+
+/// Limits a client that counts votes to the nodes that a `deploy` has given it. It needs a majority of those.
+pub(crate) fn with_deployed_nodes(mut client: ClientContext) -> ClientContext {
+    if let Some(nodes) = client.env.deployed_servers() {
+        let count = SettingValue::Number(nodes.len() as u64);
+        Arc::make_mut(&mut client.plan).variant.settings.set("nodes", count);
+        client.servers = nodes;
+    }
+    client
+}
 
 /// A system that is put together from plain functions, one for each method of [`SimSystem`].
 pub struct SystemParts {

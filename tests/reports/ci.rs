@@ -54,7 +54,7 @@ fn a_regression_fails_at_the_right_line_until_it_is_repaired() {
         let line = line_of(&format!("\"{property}\""));
         let place = format!("::error file={FILE},line={line},title=sleep/mine%3A {property}");
         assert!(text.lines().any(|message| message.starts_with(&place)), "{place}\n{text}");
-        assert!(text.contains(&format!("WORSE  sleep/mine  {property}: held before, broke now")), "{text}");
+        assert!(text.contains(&format!("WORSE  sleep/mine  {property}: passed before, broke now")), "{text}");
     }
     let junit = project.read("junit.xml");
     assert!(junit.contains("fencepost replay sleep/mine@"), "{junit}");

@@ -110,7 +110,7 @@ impl Counted {
         let cell = format!(" {} ", cell.split_whitespace().collect::<Vec<_>>().join(" "));
         for (harm, properties) in HARMS {
             let is_searched = self.searched.iter().flatten().any(|it| properties.contains(&it.as_str()));
-            let shown = cell.replace("data held", "held");
+            let shown = cell.replace("data safe", "no harm");
             match self.of(harm) {
                 0 if is_searched => assert!(shown.contains(&format!(" {harm}* ")), "{cell} for {self:?}"),
                 0 => assert!(!shown.contains(harm), "{cell} for {self:?}"),
@@ -119,8 +119,8 @@ impl Counted {
         }
         let is_earned =
             self.broken.is_empty() && self.searched == Some(Vec::new()) && self.has_fired == self.has_faults;
-        assert!(is_earned || !cell.contains("held"), "{cell} for {self:?}");
-        assert!(!self.not_offered.contains("exclusive-belief") || cell != " held ", "{cell} for {self:?}");
+        assert!(is_earned || !is_good(&cell), "{cell} for {self:?}");
+        assert!(!self.not_offered.contains("exclusive-belief") || cell != " no harm ", "{cell} for {self:?}");
     }
 }
 
@@ -191,9 +191,9 @@ impl Suite {
         let table = between(page, "<table class=\"locks\">", "</table>").next().expect("there is a grid");
         for ((name, _), row) in self.variants.iter().zip(between(table, "<th scope=\"row\">", "</tr>")) {
             for (id, cell) in self.ids().iter().zip(between(row, "<td ", "</td>")) {
-                let words = without_tags(&cell[cell.find("<a").unwrap()..]).replace("no harm", "held");
+                let words = without_tags(&cell[cell.find("<a").unwrap()..]);
                 stored[&((*id).to_owned(), (*name).to_owned())].assert_cell(&words);
-                assert_eq!(cell.contains("is-good"), words.contains("held"), "{cell}");
+                assert_eq!(cell.contains("is-good"), is_good(&words), "{cell}");
             }
         }
         for ((id, name), counted) in stored {
@@ -226,7 +226,7 @@ impl Suite {
             .skip(1)
             .collect();
         let lines: Vec<&str> =
-            lines.into_iter().take_while(|it| !it.is_empty() && !it.starts_with("Every lock")).collect();
+            lines.into_iter().take_while(|it| !it.is_empty() && !it.starts_with("No lock")).collect();
         let starts: Vec<(&str, usize)> =
             self.ids().into_iter().filter_map(|id| Some((id, lines[0].find(id)?))).collect();
         let mut cells: BTreeMap<(String, String), String> = BTreeMap::new();
@@ -240,13 +240,17 @@ impl Suite {
             }
         }
         for (key, counted) in stored {
-            counted.assert_cell(cells.get(key).map_or("held", String::as_str));
+            counted.assert_cell(cells.get(key).map_or("no harm", String::as_str));
             assert!(
-                cells.contains_key(key) || output.contains(&format!("Every lock held in {}", key.0)),
+                cells.contains_key(key) || output.contains(&format!("No lock came to harm in {}", key.0)),
                 "{output}"
             );
         }
     }
+}
+
+fn is_good(cell: &str) -> bool {
+    cell.contains("no harm") || cell.contains("data safe")
 }
 
 fn assert_json(output: &str, stored: &Stored) {
@@ -262,7 +266,7 @@ fn assert_json(output: &str, stored: &Stored) {
     }
     for cell in of("grid").flat_map(|grid| items(&grid["cells"])) {
         let word = |it: &Value| format!("{} {} ", text(&it["harm"]), it["runs"]).replace(" 0 ", "* ");
-        let verdict = text(&cell["verdict"]).replace("held", "data held");
+        let verdict = text(&cell["verdict"]).replace("held", "data safe");
         counted(cell)
             .assert_cell(&(items(&cell["failures"]).iter().map(word).collect::<String>() + &verdict));
         assert_eq!(cell["runs"], counted(cell).runs);

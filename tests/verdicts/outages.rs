@@ -126,7 +126,7 @@ fn an_outage_is_shown_for_every_file_and_fails_those_of_format_3() {
             .write("s.toml", format!("format = {format}\n{}", file("redlock", PATIENT, &silent("node-3"))));
         project.run("run s.toml").expect(exit, &["outages in 2 of 2 runs", "`node-timeout`"]);
     }
-    assert!(!project.run("run s.toml --grid --ask").expect(0, &["progress 2", "outage"]).contains("held"));
+    assert!(!project.run("run s.toml --grid --ask").expect(0, &["progress 2", "outage"]).contains("no harm"));
 }
 
 #[test]

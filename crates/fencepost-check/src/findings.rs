@@ -121,6 +121,19 @@ impl Findings {
         self.reports[self.current].verdict = verdict;
     }
 
+    /// Marks the properties that can no longer be judged as not offered, unless they are violated already. Returns a
+    /// bit for each.
+    pub(crate) fn give_up_unobserved(&mut self, rules: &crate::Rules) -> u64 {
+        let mut given_up = 0;
+        for (index, report) in
+            self.reports.iter_mut().enumerate().filter(|(_, it)| !rules.observes(it.property))
+        {
+            report.verdict = Verdict::NotOffered;
+            given_up |= 1 << index;
+        }
+        given_up
+    }
+
     pub(crate) fn all_hold(&self) -> bool {
         self.violations.is_empty()
             && self.reports.iter().all(|it| matches!(it.verdict, Verdict::Holds | Verdict::NotOffered))

@@ -144,6 +144,9 @@ impl Judge {
             (EventSource::Store, EventKind::Store(StoreEvent::Log { change, .. })) => {
                 self.reported.note(*change)
             }
+            (EventSource::World, _) if self.state.rules().is_store_hidden => {
+                self.active &= !self.findings.give_up_unobserved(self.state.rules())
+            }
             _ => {}
         }
         if matches!(source, EventSource::Call | EventSource::Owner | EventSource::World) {

@@ -37,6 +37,8 @@ pub struct Needs {
     pub(crate) tcp: TcpSchedule,
     /// Whether a grant waits for the streams to the replicas.
     pub(crate) awaits_replicas: bool,
+    /// The smallest size that the cluster has had; `None` if all its servers have always been members.
+    pub(crate) fewest_members: Option<usize>,
 }
 
 impl Needs {
@@ -80,12 +82,25 @@ impl Needs {
             renewals_fit,
             tcp: plan.tcp_schedule(),
             awaits_replicas: awaited_replicas(plan) > 0,
+            fewest_members: None,
         }
     }
 
     /// A majority of the servers that keep the lock's data.
     pub(crate) fn majority(&self) -> usize {
-        self.servers.first().map_or(0, |(all, _)| all.len()) / 2 + 1
+        self.members() / 2 + 1
+    }
+
+    pub(crate) fn members(&self) -> usize {
+        self.fewest_members.unwrap_or(self.servers.first().map_or(0, |(all, _)| all.len()))
+    }
+
+    /// Any server that fails may be one of the members, so the lock tolerates only a minority of those.
+    pub(crate) fn shrink_to(&mut self, members: usize) {
+        self.fewest_members = Some(members);
+        if let Some((all, needed)) = self.servers.first_mut() {
+            *needed = all.len() - members.saturating_sub(1) / 2;
+        }
     }
 
     /// Whether a time-out that applies to renewals is too short: one in the settings, or a fixed one among `bounds`.

@@ -51,6 +51,9 @@ pub struct Rules {
     /// Whether the servers are a user's own code, which need not report its grants.
     pub is_service: bool,
     pub needs: Needs,
+    /// Whether an operation has changed a model so that its store no longer tells who holds the lock.
+    #[doc(hidden)]
+    pub is_store_hidden: bool,
 }
 
 /// Extra time in the final fault-free period, so that a missed time limit is detected before the run ends.
@@ -157,6 +160,7 @@ impl Rules {
             progress_bound: plan.progress_bound + unseen_lease,
             is_real,
             is_service,
+            is_store_hidden: false,
             needs,
             features,
             call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(MESSAGES_PER_CALL),
@@ -173,13 +177,24 @@ impl Rules {
 
     /// Whether a grant may be known only from the answer that a client gets.
     pub const fn has_unseen_grants(&self) -> bool {
-        self.is_real || self.is_service
+        self.is_real || self.is_service || self.is_store_hidden
+    }
+
+    /// A lock that seems free may then be that of a dead holder, so a hand-over gets the time for both.
+    pub(crate) fn hide_store(&mut self) {
+        self.is_store_hidden = true;
+        if let Some(bounds) = &mut self.bounds {
+            bounds.hand_over += bounds.dead_holder.max(bounds.orphan);
+        }
     }
 
     /// Whether the events of a run show enough to judge this property.
     pub(crate) fn observes(&self, property: &str) -> bool {
         (!self.is_real || property_name::is_seen_in_real_systems(property))
             && (!self.is_service || property_name::is_seen_in_services(property))
+            && (!self.is_store_hidden
+                || property_name::is_seen_by_clients(property)
+                || property == property_name::CAPACITY)
     }
 
     /// The length that the final fault-free period needs to judge progress: the time to remove a dead holder
@@ -252,6 +267,7 @@ impl Default for Rules {
             fault_names: Vec::new(),
             is_real: false,
             is_service: false,
+            is_store_hidden: false,
             needs: Needs::default(),
         }
     }

@@ -19,6 +19,11 @@ pub trait Env: Clone + 'static {
 
     fn random(&self) -> u64;
 
+    /// An id under which to hold a lock. It is random, unless a scenario gives several clients the same one.
+    fn holder_id(&self) -> u64 {
+        self.random()
+    }
+
     /// A random time from `least` to `most`, uniformly distributed; `least` if `most` is smaller.
     fn random_span(&self, least: Span, most: Span) -> Span {
         if most <= least {

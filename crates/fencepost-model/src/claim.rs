@@ -61,6 +61,10 @@ named! {
         SteadyFaults = "steady faults",
         /// a leader or a holder that fails is gone for everybody
         CleanFailures = "clean failures",
+        /// no store is emptied, or restored from a backup
+        DataIsKept = "data is kept",
+        /// all clients use the same servers, lock name and settings, each under an identity of its own
+        OneLock = "clients share one lock",
     }
 }
 

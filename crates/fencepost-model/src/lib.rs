@@ -82,8 +82,8 @@ pub use event::{
 };
 pub use fault::{
     Direction, DrawParameters, Fault, FaultEnd, FaultFacts, FaultImpact, FaultKind, FaultParameter,
-    FaultScope, Impairment, PacketFault, PartitionShape, Placement, PlannedFault, Point, PointKind, ShownAs,
-    Split, Struck, Target, Trigger, TriggerEvent,
+    FaultScope, Impairment, PacketFault, ParameterSpec, ParameterType, PartitionShape, Placement,
+    PlannedFault, Point, PointKind, ShownAs, Split, Struck, Target, Trigger, TriggerEvent,
 };
 pub use finding::{Finding, ProgramFailure};
 pub use hazard::{Hazard, Tolerance, ToleratedAmount};

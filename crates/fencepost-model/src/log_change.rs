@@ -54,4 +54,6 @@ pub enum LogChange {
     Snapshotted,
     /// A fault has damaged or emptied the member's disk.
     Damaged,
+    /// The member has applied a change of members or begins to hand over its leadership, in a cluster of this size.
+    Reconfigured { members: usize },
 }

@@ -1,7 +1,10 @@
 //! Plans. A plan describes one concrete run, with every drawn value and every fault written out.
 //! Plans are data: they are printed, stored, edited and run again.
 
-use crate::{Cause, Commit, Distribution, DrawKey, Gate, PlannedFault, Settings, Span, TcpSchedule, UseCase};
+use crate::{
+    Cause, Commit, Distribution, DrawKey, Fault, Gate, PlannedFault, Settings, Span, Target, TcpSchedule,
+    UseCase,
+};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -245,6 +248,18 @@ impl Plan {
     #[doc(hidden)]
     pub fn retransmissions(&self) -> impl Iterator<Item = Span> + use<> {
         self.tcp_schedule().retransmissions()
+    }
+
+    /// Whether this server waits outside its cluster at first, because a fault adds it before any removes it.
+    #[doc(hidden)]
+    pub fn is_spare(&self, server: usize) -> bool {
+        let names = |who: &Target| who.members().iter().any(|it| it.word() == self.machines[server].name);
+        let is_added = |fault: &PlannedFault| match &fault.what {
+            Fault::AddMember { who } if names(who) => Some(true),
+            Fault::RemoveMember { who } | Fault::ReplaceMember { who } if names(who) => Some(false),
+            _ => None,
+        };
+        self.faults.iter().find_map(is_added) == Some(true)
     }
 
     /// The indices of the servers that keep the lock's data: those with the role of the first, and replicas.

@@ -30,6 +30,8 @@ pub(crate) const fn fault_and_cure(assumption: Assumption) -> (&'static str, &'s
         TimelyAnswers => ("a slow round trip", "longer time-outs"),
         ShortTimeouts => ("a wait for a silent server", "shorter time-outs"),
         SteadyFaults => ("faults in quick succession", "shorter time-outs"),
+        DataIsKept => ("an emptied or restored store", "raise the tokens, and wait one lease"),
+        OneLock => ("clients that do not share one lock", "stop the old clients first"),
         CleanFailures => ("a partial failure", "restart slow machines"),
     }
 }

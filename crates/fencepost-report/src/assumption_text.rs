@@ -28,6 +28,8 @@ fn describe(exceeded: &Exceeded) -> String {
         Assumption::SynchronousReplication => format!("a failover lost data of {by}"),
         Assumption::SessionSurvives => format!("the holder's session at {by} ended"),
         Assumption::ClientClocksAgree => format!("the clock of {by} was wrong ({size})"),
+        Assumption::DataIsKept => format!("{by} was emptied, or restored from a backup"),
+        Assumption::OneLock => format!("{by} was set up so that the clients did not share one lock"),
         Assumption::NoEviction => format!("{by} evicted the lock"),
         Assumption::NoForcedRelease => format!("the lock was removed from {by} by force"),
         Assumption::UndisturbedExpiry => {

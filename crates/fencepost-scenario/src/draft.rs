@@ -52,6 +52,8 @@ pub(crate) struct FaultDraft {
     pub(crate) identity: String,
     pub(crate) timing: Timing,
     pub(crate) what: FaultAction,
+    /// The variants that get this fault; `None` for all.
+    pub(crate) only: Option<Vec<String>>,
 }
 
 /// The time or event at which a fault fires, before values are drawn.
@@ -85,7 +87,17 @@ impl FaultDraft {
             Fault::Message { kind, .. } => kind.as_str(),
             _ => what.target().map_or("", TargetSpec::word),
         };
-        FaultDraft { place, identity: format!("{}/{target}/{}", what.word(), timing.word()), timing, what }
+        FaultDraft {
+            place,
+            identity: format!("{}/{target}/{}", what.word(), timing.word()),
+            timing,
+            what,
+            only: None,
+        }
+    }
+
+    pub(crate) fn is_for(&self, variant: &str) -> bool {
+        self.only.as_ref().is_none_or(|names| names.iter().any(|name| name == variant))
     }
 
     /// Numbers the faults that have the same kind, target and timing, so that each has draws of its own.

@@ -27,6 +27,7 @@ impl FaultDraws<'_> {
             .draft
             .faults_of(&self.variant.name)
             .iter()
+            .filter(|draft| draft.is_for(&self.variant.name))
             .flat_map(|draft| self.occurrences(draft))
             .collect()
     }
@@ -183,6 +184,12 @@ impl Values<'_> {
                 TargetSpec::Part(word) => Vec::from_iter(servers.any(word, rank)),
                 client => self.machines(client, rank, Position::Who),
             },
+            // A local file has no server, but an operator can still delete it.
+            (TargetSpec::All(word), _)
+                if word == "store" && self.draft.what.kind().is_operation() && servers.data().is_empty() =>
+            {
+                servers.machines.iter().map(|it| Target::Named(it.name.clone())).collect()
+            }
             (TargetSpec::All(word), _) => servers.all(word),
             (TargetSpec::Share(share), Position::From(opposite)) => servers.share(*share, rank, opposite),
             (TargetSpec::Share(share), _) => servers.share(*share, rank, &[]),

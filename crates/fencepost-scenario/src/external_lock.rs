@@ -102,6 +102,10 @@ impl Scenario {
         let must = breakable_properties(external, &external.broken, &variant, vocabulary)?;
         self.expect.may_break.insert(variant.name.clone(), may);
         self.expect.broken.insert(variant.name.clone(), must);
+        let model = external.like.as_ref().unwrap_or(&self.variants[0].name);
+        for only in self.draft.faults.iter_mut().filter_map(|fault| fault.only.as_mut()) {
+            only.extend(only.contains(model).then(|| variant.name.clone()));
+        }
         self.variants.push(variant);
         Ok(self)
     }

@@ -3,6 +3,7 @@
 use crate::distribution::SignedDistribution;
 use crate::draft::FaultAction;
 use crate::keys::KeySpec;
+use crate::operations;
 use crate::section::{Section, Word};
 use crate::target::Targets;
 use crate::target_spec::TargetSpec;
@@ -64,6 +65,17 @@ impl Reader<'_, '_> {
     ) -> Option<()> {
         let (section, errors) = (&self.section, &mut *self.errors);
         match parameter {
+            FaultParameter::Who(who) if section.get(key).is_none() => {
+                let default = Word { text: section.kind.key(key)?.default, span: section.span.clone() };
+                *who = self.targets.who(&default, errors)?;
+            }
+            FaultParameter::Name(name) => *name = operations::name(&section.word(key, errors)?, errors),
+            FaultParameter::Machines(names) => {
+                *names = operations::servers(section, key, self.targets, errors)?
+            }
+            FaultParameter::Overrides(settings) => {
+                *settings = operations::client_settings(section.get(key)?, self.targets, errors)?
+            }
             FaultParameter::Who(who) => {
                 let (kind, targets) = (self.kind, self.targets);
                 self.who = self

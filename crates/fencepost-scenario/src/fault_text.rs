@@ -62,7 +62,16 @@ fn what(what: &Fault) -> String {
             | P::Flag(false)
             | P::Direction(Direction::Both)
             | P::Split(Split::Isolate)
+            | P::Name(None)
             | P::ClientName(None) => {}
+            P::Machines(names) if names.is_empty() => {}
+            P::Overrides(settings) if settings.is_empty() => {}
+            P::Machines(names) => table.raw(key, format_args!("{names:?}")),
+            P::Overrides(settings) => {
+                let mut inner = Inline::default();
+                settings.iter().for_each(|(name, value)| inner.raw(name, value.to_toml()));
+                table.raw(key, inner.end());
+            }
             P::Who(Target::Group(all)) | P::Split(Split::Between(Target::Group(all))) => {
                 table.raw(key, format_args!("{:?}", Vec::from_iter(all.iter().map(Target::to_string))))
             }
@@ -76,7 +85,7 @@ fn what(what: &Fault) -> String {
             P::Rate(rate) => table.text(key, &format!("{rate}ppm")),
             P::Flag(true) => table.raw(key, true),
             P::Direction(direction) => table.text(key, direction.word()),
-            P::MessageKind(name) | P::ClientName(Some(name)) => table.text(key, name),
+            P::MessageKind(name) | P::Name(Some(name)) | P::ClientName(Some(name)) => table.text(key, name),
             P::Nth(nth) => table.raw(key, nth),
             P::PacketFault(PacketFault::Lose) => table.raw("lose", true),
             P::PacketFault(PacketFault::Duplicate) => table.raw("duplicate", true),

@@ -3,6 +3,7 @@
 use crate::draft::{FaultDraft, Timing};
 use crate::fault_kind;
 use crate::keys::{self, fault_kinds};
+use crate::operations;
 use crate::section::{Section, Value, wrong_type};
 use crate::servers::THAT_SERVER;
 use crate::target::Targets;
@@ -34,6 +35,9 @@ pub(crate) fn faults(
         planned = count_planned(planned, &draft, item, length, errors);
 
         drafts.push(draft);
+    }
+    if drafts.len() == items.len() {
+        operations::check(&drafts, items, targets, errors);
     }
     FaultDraft::told_apart(drafts)
 }
@@ -149,7 +153,8 @@ fn fault(
             help,
         );
     }
-    Some(FaultDraft::new(place, timing, what))
+    let only = operations::variants(&section, targets, errors);
+    Some(FaultDraft { only, ..FaultDraft::new(place, timing, what) })
 }
 
 fn is_at_a_server(timing: &Timing) -> bool {

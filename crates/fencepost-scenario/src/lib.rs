@@ -50,6 +50,7 @@ mod gc_log;
 pub mod keys;
 mod limits;
 mod named_lock;
+mod operations;
 mod parse;
 mod pause_list;
 mod preset;

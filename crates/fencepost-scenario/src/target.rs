@@ -6,13 +6,17 @@ use crate::servers::{SINGLES, Share, numbered};
 use crate::target_spec::TargetSpec;
 use crate::variants::Variants;
 use crate::{Diagnostics, Variant, Vocabulary};
-use fencepost_model::{Descriptor, MachineSpec, Settings};
+use fencepost_model::{Descriptor, MachineSpec, SettingSpec, Settings};
 
 /// The valid targets of one scenario.
 pub(crate) struct Targets {
     clients: Clients,
     roles: Vec<&'static str>,
-    machines: Vec<String>,
+    pub(crate) machines: Vec<String>,
+    /// The names of all variants, valid or not.
+    pub(crate) variants: Vec<String>,
+    /// The settings of their locks. Several locks can have one of the same name.
+    pub(crate) settings: Vec<SettingSpec>,
     provider: bool,
     /// Whether the servers of some variant communicate by datagrams.
     pub(crate) server_datagrams: bool,
@@ -43,7 +47,9 @@ impl Targets {
         let provider = variants.valid.iter().any(|variant| variant.provider.is_some());
         // Accept `provider` as a target if any variant is invalid, because that variant may have one.
         let provider = provider || !variants.invalid.is_empty();
-        Targets { clients, roles, machines, provider, server_datagrams }
+        let settings = variants.valid.iter().flat_map(|it| it.descriptor.settings).copied().collect();
+        let variants = variants.valid.iter().map(|it| &it.name).chain(&variants.invalid).cloned().collect();
+        Targets { clients, roles, machines, variants, settings, provider, server_datagrams }
     }
 
     /// Reads a target. Reports an error if it is unknown.

@@ -22,6 +22,11 @@ pub(crate) fn read_target(
     let is_resource_or_provider = who.is_resource_or_provider();
     let is_server = who.has_server();
     let (code, label, help) = match scope {
+        FaultScope::Client if kind == FaultKind::Deploy && (is_server || is_resource_or_provider) => (
+            "client-fault",
+            "only clients are deployed",
+            "aim it at clients; for servers, see `rolling-restart`",
+        ),
         FaultScope::Client if is_server || is_resource_or_provider => (
             "client-fault",
             "only clients have tasks",

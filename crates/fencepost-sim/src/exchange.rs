@@ -10,6 +10,10 @@ use std::fmt;
 use std::rc::Rc;
 use std::task::{Context, Waker};
 
+/// The answer of a store that has turned a write away.
+#[derive(Clone)]
+pub(crate) struct WriteRefused;
+
 /// The names of a request and of its answer. Faults select their target messages by these names.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct MessageLabel {

@@ -77,3 +77,5 @@ pub use service::{Service, ServiceSetup};
 pub use stated_promises::StatedPromises;
 pub use system::{ClientContext, NotStarted, RealRun, SimSystem};
 pub use topology::{Outline, PROBE, RESOURCE, Topology, roster_of};
+#[doc(hidden)]
+pub use {fault::WriteBlock, server::Operation};

@@ -192,11 +192,17 @@ impl RunInputs<'_> {
         let projection = system.projection(plan, &topology.roster);
         let mut state = WorldState::new(buffers, plan, topology, self.event_log(options), projection);
         (state.std_library, state.has_early_tail) = (std_library, options.early_tail);
-        if topology.rules.is_service {
+        state.faults.operations.are_models = !topology.rules.has_unseen_grants();
+        if topology.rules.has_unseen_grants() {
             state.promises = system.stated_promises();
         }
         schedule_beginning(&mut state, topology);
         let servers = servers_of(&state, system, self.real);
+        state.note_offers(|kind| {
+            let offers =
+                |id: &ProcessId| servers[id.index()].as_ref().is_some_and(|server| server.offers(kind));
+            ids_of(&topology.roster, ProcessRole::Server).filter(offers).collect()
+        });
         let shared = Rc::new(Shared { state: RefCell::new(state), spawned: RefCell::default() });
         World::new(shared, servers, tasks, start_client)
     }
@@ -226,6 +232,9 @@ impl RunInputs<'_> {
     /// Starts the owners in a client process.
     pub fn start_client(&self, env: &SimEnv, role: ProcessRole, servers: &Rc<[ProcessId]>) {
         let RunInputs { topology, plan, system, workload, real } = *self;
+        let deployment = env.shared.state.borrow().deployment_of(env.process);
+        let (plan, names) =
+            deployment.as_ref().map_or((plan, &topology.names), |it| (&it.plan, &it.lock_names));
         let context = ClientContext { env: env.clone(), plan: plan.clone(), servers: servers.clone() };
         let lock = match real {
             Some(real) => real.lock(context),
@@ -235,9 +244,8 @@ impl RunInputs<'_> {
         let of_process = owners.filter(|(_, owner)| owner.process == env.process);
         for (position, (index, _)) in of_process.enumerate() {
             let id = OwnerId(index as u32);
-            let owner = || {
-                Owner::new(env.clone(), id, lock.clone(), topology.names.clone(), topology.workload.clone())
-            };
+            let owner =
+                || Owner::new(env.clone(), id, lock.clone(), names.clone(), topology.workload.clone());
             if role == ProcessRole::Probe {
                 env.spawn_task(Some(id), None, Box::pin(probe(owner(), LockId(position as u16))));
             } else {
@@ -265,6 +273,7 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
         state.network.connections.iter().all(|(_, it)| !it.is_finished()),
         "a connection has leaked"
     );
+    state.note_ignored_deployments();
     let (messages, syncs) = (state.network.delivered, state.machines.syncs_done());
     let before_tail = state.before_tail.unwrap_or((messages, syncs));
     let log = std::mem::replace(&mut state.observer.log, EventLog::new(None, false));

@@ -25,7 +25,7 @@ impl FaultFamily {
     pub(crate) const fn of(fault: &Fault) -> FaultFamily {
         use fencepost_model::FaultKind::*;
         match fault.kind() {
-            Kill | PowerCut | Restart => FaultFamily::Crash,
+            Kill | PowerCut | Restart | fencepost_model::any_operation_kind!() => FaultFamily::Crash,
             Pause | Suspend | Hang | Stall | Partition | Flap | Delay | Loss | Duplicate | Reorder
             | Message => FaultFamily::Timing,
             Skew | Jump | Drift => FaultFamily::Clock,

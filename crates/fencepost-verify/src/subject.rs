@@ -5,8 +5,8 @@ use fencepost_explore::ScenarioDraft;
 use fencepost_explore::job::Job;
 use fencepost_model::property_name::{NO_LOST_UPDATE, SEEN_BY_CALLERS, is_added};
 use fencepost_model::{
-    Alternative, Assumption, Claim, ClaimContext, ClientProfile, FaultKind, Features, MachineSpec, Offer,
-    Quantity, ServerReport, SettingValue, Span, Standing, WorkloadPlan,
+    Alternative, Assumption, Claim, ClaimContext, ClientProfile, FaultKind, Features, LockKind, MachineSpec,
+    Offer, Quantity, ServerReport, SettingValue, Span, Standing, WorkloadPlan,
 };
 use fencepost_scenario::{ExternalLock, Scenario, Variant, parse};
 use fencepost_sim::SimSystem;
@@ -44,6 +44,8 @@ pub struct Subject {
     pub client: ClientProfile,
     /// The reason for each finding that this file accepts, by its name.
     pub accepted: BTreeMap<String, String>,
+    /// Whether its servers add and remove members by a protocol.
+    pub(crate) changes_members: bool,
     pub(crate) features: Features,
     pub(crate) servers: Vec<MachineSpec>,
     claims: Vec<Claim>,
@@ -82,6 +84,9 @@ impl Subject {
             origin: origin_of(catalogue, scenario, &variant.name),
             invariants: stated.invariants.iter().map(|it| it.name).collect(),
             file_faults: stated.file_faults,
+            changes_members: variant.kind == LockKind::Model
+                && servers.len() > 1
+                && variant.descriptor.roles.iter().any(|(role, _)| *role == "leader"),
             features,
             client: stated.client,
             accepted: stated.accepted,

@@ -8,7 +8,7 @@ use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Serv
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "coordinator",
     about: "a lease on one durable server with compare-and-swap; the revision of the write is the token",
-    not_modelled: "a standby that takes over, and a restore from a backup",
+    not_modelled: "a standby that takes over",
     roles: &[("store", "the coordinator")],
     machines: |_| vec![MachineSpec { name: "coordinator".to_owned(), role: "store" }],
     rightful_ends: &[EndReason::Released],

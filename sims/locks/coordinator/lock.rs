@@ -61,7 +61,7 @@ impl Lock for CoordinatorLock {
     type Proof = (Arc<str>, u64);
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
-        let value = self.env.random();
+        let value = self.env.holder_id();
         let undo = self.undo(&ask.name, value);
         let acquired = loop {
             let deadline = self.env.mono() + self.settings.validity();

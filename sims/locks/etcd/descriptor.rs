@@ -9,7 +9,7 @@ use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Serv
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "etcd",
     about: "`concurrency.Mutex` of etcd: each client creates a key with a lease, and the oldest key has the lock",
-    not_modelled: "reads from followers, compaction, restoring a backup",
+    not_modelled: "reads from followers, compaction",
     libraries: |_| &["`concurrency.Mutex` of etcd (its token is the revision in `Header()`)"],
     features,
     settings: EtcdSettings::SPECS,

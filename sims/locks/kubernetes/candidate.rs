@@ -30,7 +30,7 @@ pub(super) struct Candidate<E, P> {
 impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
     pub fn new(lock: &KubernetesLock<E, P>, name: Arc<str>) -> Self {
         // The identity must not be zero, which means "no holder".
-        let identity = lock.env.random() | 1;
+        let identity = lock.env.holder_id() | 1;
         let (env, log, settings) = (lock.env.clone(), lock.log.clone(), lock.settings.clone());
         let observed = lock.observed.borrow_mut().entry(name.clone()).or_default().clone();
         Candidate { env, log, settings, name, identity, observed }

@@ -12,7 +12,7 @@ pub use descriptor::DESCRIPTOR;
 pub use lock::NaiveLock;
 pub use settings::{NaiveSettings, VoteMethod};
 
-use crate::shared::system_parts::{SystemParts, Systems};
+use crate::shared::system_parts::{SystemParts, Systems, with_deployed_nodes};
 use crate::stores::kv::{Eviction, KvServer, SimKeyValue};
 use fencepost_lock::ErasedLock;
 use projection::NaiveProjection;
@@ -28,6 +28,7 @@ pub fn shipped() -> SystemParts {
             Box::new(KvServer::new(settings.persistence, Eviction::Never))
         },
         lock: |client| {
+            let client = with_deployed_nodes(client);
             let settings = NaiveSettings::of_plan(&client.plan);
             let node = |server: &_| SimKeyValue::new(client.env.clone(), *server);
             let nodes = client.servers.iter().map(node).collect();

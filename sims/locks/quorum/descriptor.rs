@@ -8,7 +8,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "paxos",
     about: "the quorum lock, also called `quorum`: a majority of servers accepts each \
             version of a lease under a ballot (CASPaxos)",
-    not_modelled: "changes of membership, deletion of registers, and optimisations that skip the first phase",
+    not_modelled: "a protocol for changes of membership, and optimisations that skip the first phase",
     libraries: |_| &[],
     features,
     settings: PaxosSettings::SPECS,

@@ -18,7 +18,7 @@ pub use lock::{PaxosLock, PaxosProof};
 pub use settings::PaxosSettings;
 
 use crate::shared::background_renewal::renewed;
-use crate::shared::system_parts::{SystemParts, Systems};
+use crate::shared::system_parts::{SystemParts, Systems, with_deployed_nodes};
 use crate::stores::register::{BallotCheck, RegisterServer, SimRegisters, SyncPolicy};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
 use fencepost_model::Plan;
@@ -80,6 +80,7 @@ fn lock<L: Lock>(
     client: ClientContext,
     make: impl Fn(SimEnv, Vec<SimRegisters>, PaxosSettings) -> L,
 ) -> Rc<dyn AnyLock> {
+    let client = with_deployed_nodes(client);
     let settings = PaxosSettings::of_plan(&client.plan);
     let node = |server: &_| SimRegisters::new(client.env.clone(), *server);
     let nodes = client.servers.iter().map(node).collect();

@@ -23,5 +23,11 @@ defects! {
         NewLeaderReadsEarly = "new-leader-reads-early",
         /// a release that has timed out is not retried, so the lock stays taken until its lease ends
         ReleaseNotRetried = "release-not-retried",
+        /// a leader removes members without waiting for a majority, so a leader that is cut off can shrink its cluster
+        RemovalNotCommitted = "removal-not-committed",
+        /// a server that restarts takes the members from its configuration file, and forgets later changes
+        MembersFromConfig = "members-from-config",
+        /// a new member that loses touch with the leader before it has caught up founds a cluster of its own
+        JoinerFoundsCluster = "joiner-founds-cluster",
     }
 }

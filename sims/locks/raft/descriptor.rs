@@ -9,7 +9,7 @@ use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, Serv
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "raft",
     about: "a lock on a replicated log (Raft), as in etcd or Consul: a majority agrees on each change",
-    not_modelled: "changes of membership, transfer of leadership, reads from followers",
+    not_modelled: "joint consensus, members without a vote, reads from followers",
     libraries: |settings| match RaftSettings::of(settings).lease_entries() {
         Some(_) => &[],
         None => &["`Mutex` of etcd (its revision is the token)"],

@@ -58,6 +58,9 @@ fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
         commits_unmatched: settings.has(RaftDefect::CommitsUnmatchedEntries),
         counts_stale_votes: settings.has(RaftDefect::StaleVoteCounted),
         reads_early: settings.has(RaftDefect::NewLeaderReadsEarly),
+        removes_at_once: settings.has(RaftDefect::RemovalNotCommitted),
+        forgets_members: settings.has(RaftDefect::MembersFromConfig),
+        joiner_counts_itself: settings.has(RaftDefect::JoinerFoundsCluster),
     };
     LogServer::with_defects(settings.log(), plan, index, machine, defects)
 }

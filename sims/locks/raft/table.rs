@@ -276,6 +276,10 @@ impl StateMachine for LockTable {
         }
     }
 
+    fn adds_data(&self, command: &RaftCommand) -> bool {
+        matches!(command, RaftCommand::Acquire { .. })
+    }
+
     fn snapshot(&self) -> Vec<u8> {
         to_bytes(&self.locks)
     }

@@ -185,7 +185,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         if self.settings.has(RedisDefect::WallClockExpiry) {
             return self.end_by_wall_clock();
         }
-        StoreValue::Opaque(self.env.random())
+        StoreValue::Opaque(self.env.holder_id())
     }
 
     /// Draws the value for all attempts of an acquire; `None` if each has its own.

@@ -86,7 +86,8 @@ fn projection(plan: &Plan, roster: &Roster, keys: Keys) -> Box<dyn Projection> {
 pub(crate) fn connect(client: &ClientContext) -> SimFailoverKeyValue {
     let replicas = FailoverSettings::of_plan(&client.plan).replicas;
     let monitors = client.servers[replicas.servers()..].into();
-    SimFailoverKeyValue::new(client.env.clone(), monitors, replicas.required_copies())
+    let fixed = client.env.deployed_servers().map(|servers| servers[0]);
+    SimFailoverKeyValue::at(fixed, client.env.clone(), monitors, replicas.required_copies())
 }
 
 /// The system's processes, in the order of `Descriptor::machines`.

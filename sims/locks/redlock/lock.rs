@@ -111,7 +111,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
     ) -> Result<Grant<RedlockProof>, VoteCount> {
         let entry = Entry {
             key: key.clone(),
-            value: StoreValue::Opaque(reused.unwrap_or_else(|| self.env.random())),
+            value: StoreValue::Opaque(reused.unwrap_or_else(|| self.env.holder_id())),
         };
         let began = self.env.mono();
         let requests = self
@@ -259,7 +259,7 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<RedlockProof> {
         let reuses = self.settings.reuse_value || self.settings.has(RedlockDefect::RetryReusesValue);
-        let (reused, mut unsettled) = (reuses.then(|| self.env.random()), BTreeMap::new());
+        let (reused, mut unsettled) = (reuses.then(|| self.env.holder_id()), BTreeMap::new());
         loop {
             let began = self.env.mono();
             let count = match self.try_acquire(&ask.name, reused, &mut unsettled).await {

@@ -5,7 +5,7 @@ use super::{DESCRIPTOR, RedlockDefect, RedlockLock, RedlockSettings, settings, t
 use crate::ExternalSystem;
 use crate::redis::Keys;
 use crate::redis_failover::group_member;
-use crate::shared::system_parts::{SystemParts, Systems};
+use crate::shared::system_parts::{SystemParts, Systems, with_deployed_nodes};
 use crate::stores::kv::failover::SimFailoverKeyValue;
 use crate::stores::kv::{Eviction, KvDefects, KvServer, SimKeyValue};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
@@ -23,7 +23,7 @@ pub(crate) const SYSTEMS: Systems = &[shipped];
 pub fn system<L: Lock>(
     make: impl Fn(SimEnv, Vec<SimKeyValue>, RedlockSettings) -> L + Send + Sync + 'static,
 ) -> ExternalSystem {
-    let lock = move |client: ClientContext| lock(&client, ports(&client), &make);
+    let lock = move |client: ClientContext| on_plain_nodes(client, &make);
     let is_of_replicas =
         |name: &str| name == "replicas" || settings::OF_REPLICAS.iter().any(|it| it.name == name);
     let system = shipped().with_own_lock("your own lock on independent Redis nodes", lock);
@@ -37,7 +37,7 @@ pub fn shipped() -> SystemParts {
         server,
         lock: |client| match failover_ports(&client) {
             Some(ports) => lock(&client, ports, RedlockLock::new),
-            None => lock(&client, ports(&client), RedlockLock::new),
+            None => on_plain_nodes(client, RedlockLock::new),
         },
         projection: |plan, roster| projection(plan, roster, Keys::SHIPPED),
         properties: Vec::new,
@@ -61,8 +61,13 @@ fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
     group_member(&replication, &nodes[index / size], index % size, node)
 }
 
-fn ports(client: &ClientContext) -> Vec<SimKeyValue> {
-    client.servers.iter().map(|node| SimKeyValue::new(client.env.clone(), *node)).collect()
+fn on_plain_nodes<L: Lock>(
+    client: ClientContext,
+    make: impl Fn(SimEnv, Vec<SimKeyValue>, RedlockSettings) -> L,
+) -> Rc<dyn AnyLock> {
+    let client = with_deployed_nodes(client);
+    let ports = client.servers.iter().map(|node| SimKeyValue::new(client.env.clone(), *node)).collect();
+    lock(&client, ports, make)
 }
 
 /// A connection to the current primary of each node; `None` if the nodes have no replicas.

@@ -10,7 +10,7 @@ mod settings;
 mod tolerance;
 
 use crate::shared::system_parts::{SystemParts, Systems};
-use crate::stores::sql::{SqlDriver, SqlServer};
+use crate::stores::sql::{LocksKept, SqlDriver, SqlServer};
 use fencepost_lock::{AnyLock, ErasedLock};
 use fencepost_model::Descriptor;
 use fencepost_sim::ClientContext;
@@ -36,7 +36,9 @@ enum SqlSessionLock {
 fn system(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) -> SystemParts {
     SystemParts {
         descriptor,
-        server: |plan, index| SqlServer::boxed(Setup::of(&plan.variant.settings).server, plan, index),
+        server: |plan, index| {
+            SqlServer::boxed(Setup::of(&plan.variant.settings).server, LocksKept::InSessions, plan, index)
+        },
         lock,
         projection: |_, roster| Box::new(SessionProjection::new(roster)),
         properties: Vec::new,

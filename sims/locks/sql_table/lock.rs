@@ -139,7 +139,7 @@ impl Lock for TableLock {
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<TableProof> {
         let (env, lease) = (&self.0.driver.env, &self.0.setup.lease);
         // The owner id must not be zero, which means "no owner".
-        let owner = env.random() | 1;
+        let owner = env.holder_id() | 1;
         let row = Rc::new(OwnRow {
             rows: self.0.clone(),
             name: ask.name,

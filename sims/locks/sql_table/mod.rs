@@ -11,7 +11,7 @@ mod settings;
 mod tolerance;
 
 use crate::shared::system_parts::{SystemParts, Systems};
-use crate::stores::sql::{SqlDriver, SqlServer};
+use crate::stores::sql::{LocksKept, SqlDriver, SqlServer};
 use fencepost_lock::ErasedLock;
 use fencepost_model::Descriptor;
 use settings::Setup;
@@ -22,7 +22,9 @@ pub(crate) const SYSTEMS: Systems = &[|| system(descriptor::ROW), || system(desc
 fn system(descriptor: Descriptor) -> SystemParts {
     SystemParts {
         descriptor,
-        server: |plan, index| SqlServer::boxed(Setup::of(&plan.variant.settings).server, plan, index),
+        server: |plan, index| {
+            SqlServer::boxed(Setup::of(&plan.variant.settings).server, LocksKept::InRows, plan, index)
+        },
         lock: |client| {
             let setup = Setup::of_plan(&client.plan);
             let rows = commands::LockRows::new(SqlDriver::new(client), setup);

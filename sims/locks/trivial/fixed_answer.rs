@@ -86,6 +86,10 @@ impl Server for FixedAnswerServer {
         world.reply(&from, answer);
     }
 
+    fn offers(&self, _: fencepost_model::FaultKind) -> bool {
+        false
+    }
+
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {
         for (_, key) in std::mem::take(&mut self.issued) {
             world.report_row(&key, RowChange::Removed { reason: EndReason::LostInRestart });

@@ -144,8 +144,8 @@ impl StateMachine for ConsulState {
     fn apply(&mut self, command: ConsulCommand, entry: &mut AppliedEntry) -> ConsulAnswer {
         match command {
             ConsulCommand::Open(options) => {
-                self.sessions.insert(entry.index, options);
-                ConsulAnswer::Opened { session: entry.index }
+                self.sessions.insert(entry.fresh_id(), options);
+                ConsulAnswer::Opened { session: entry.fresh_id() }
             }
             ConsulCommand::Destroy { session } => self.end(session, EndReason::Deleted, entry),
             ConsulCommand::End(ConsulDeadline::Ttl(session) | ConsulDeadline::Check(session)) => {
@@ -221,6 +221,19 @@ impl StateMachine for ConsulState {
 
     fn command_at_deadline(&self, deadline: ConsulDeadline) -> ConsulCommand {
         ConsulCommand::End(deadline)
+    }
+
+    fn delete_locks(&mut self, index: u64) {
+        self.keys.values_mut().for_each(|key| *key = ConsulKey { modified: index, ..ConsulKey::default() });
+        self.lists.clear();
+    }
+
+    fn raise_tokens(&mut self, by: u64) {
+        self.keys.values_mut().for_each(|key| key.lock_index += by);
+    }
+
+    fn refills_empty_members(&self) -> bool {
+        true
     }
 
     fn snapshot(&self) -> Vec<u8> {

@@ -128,7 +128,7 @@ impl StateMachine for EtcdKeyspace {
     fn apply(&mut self, command: EtcdCommand, entry: &mut AppliedEntry) -> EtcdAnswer {
         match command {
             EtcdCommand::Grant { ttl } => {
-                let mut lease = if self.reuses_numbers { 1 } else { entry.index };
+                let mut lease = if self.reuses_numbers { 1 } else { entry.fresh_id() };
                 while self.leases.contains_key(&lease) {
                     lease += 1;
                 }
@@ -176,6 +176,25 @@ impl StateMachine for EtcdKeyspace {
 
     fn command_at_deadline(&self, lease: LeaseId) -> EtcdCommand {
         EtcdCommand::Expire { lease }
+    }
+
+    fn delete_locks(&mut self, _index: u64) {
+        self.revision += u64::from(!self.keys.is_empty());
+        self.keys.clear();
+    }
+
+    fn raise_tokens(&mut self, by: u64) {
+        self.revision += by;
+    }
+
+    fn adds_data(&self, command: &EtcdCommand) -> bool {
+        match command {
+            EtcdCommand::Grant { .. } => true,
+            EtcdCommand::Transact(it) => {
+                it.then.iter().chain(&it.otherwise).any(|it| matches!(it, KeyOperation::Put { .. }))
+            }
+            EtcdCommand::Revoke { .. } | EtcdCommand::Expire { .. } => false,
+        }
     }
 
     fn snapshot(&self) -> Vec<u8> {

@@ -2,10 +2,13 @@
 
 use super::flocks::Flock;
 use super::port::{CallResult, FileCall, FileRequest};
-use fencepost_model::{EndReason, Mode, Mono, ProcessId, RowChange, Span, StoreValue, TcpSchedule};
-use fencepost_sim::{ConnectionId, DeathCause, Pid, ReplyTo, Server, ServerContext, StartKind};
+use fencepost_model::{
+    EndReason, FaultKind, Mode, Mono, ProcessId, RowChange, Span, StoreValue, TcpSchedule,
+};
+use fencepost_sim::{ConnectionId, DeathCause, Operation, Pid, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
 words! {
@@ -49,6 +52,7 @@ pub(crate) struct FileServer {
     grace_ends: Mono,
 }
 
+#[derive(Clone)]
 struct File {
     inode: u64,
     /// The process and handle that created the file with `O_EXCL`, if any.
@@ -192,6 +196,11 @@ impl Server for FileServer {
         if request.sequence < state.sequence || !world.is_running(request.pid) {
             return;
         }
+        let creates = matches!(request.call, FileCall::Open | FileCall::CreateExclusive)
+            && !self.files.contains_key(&request.path);
+        if (creates || matches!(request.call, FileCall::Unlink)) && world.turns_away(&from, creates) {
+            return;
+        }
         world.on_behalf_of(&from);
         let known = state.result.filter(|_| request.sequence == state.sequence);
         let result = known.unwrap_or_else(|| self.execute(world, &from, &request));
@@ -206,6 +215,24 @@ impl Server for FileServer {
 
     fn disconnected(&mut self, world: &mut ServerContext<'_>, _client: ProcessId, _connection: ConnectionId) {
         self.sweep_flocks(world);
+    }
+
+    fn offers(&self, kind: FaultKind) -> bool {
+        kind.is_about_data()
+    }
+
+    fn back_up(&self) -> Option<Rc<dyn Any>> {
+        Some(Rc::new(self.files.clone()))
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        // A lock stays on the inode of a deleted file, where no new client finds it. Restored files get new inodes.
+        self.files = operation.restored(world.me()).cloned().unwrap_or_default();
+        for file in self.files.values_mut() {
+            self.inodes += 1;
+            file.inode = self.inodes;
+        }
+        true
     }
 
     /// A crash loses nothing: files are on disk, and clients reclaim their locks during the NFS grace period.

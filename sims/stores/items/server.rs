@@ -1,15 +1,16 @@
 //! The simulated server of the compare-and-swap store.
 
 use super::port::{Expected, ItemRequest, Swap};
-use fencepost_model::{EndReason, Mono, RowChange, Span, StoreValue};
-use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
+use fencepost_model::{EndReason, Fault, FaultKind, Mono, RowChange, Span, StoreValue};
+use fencepost_sim::{DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::collections::BTreeMap;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// A key-value server with compare-and-swap. Writes take effect only once they are on disk, so items survive
 /// every restart.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub(crate) struct ItemServer {
     items: BTreeMap<Arc<str>, Item>,
     revision: u64,
@@ -17,6 +18,7 @@ pub(crate) struct ItemServer {
     syncing: Vec<(ReplyTo, Arc<str>, Swap)>,
 }
 
+#[derive(Clone)]
 struct Item {
     value: u64,
     lives: Option<Span>,
@@ -84,6 +86,7 @@ impl Server for ItemServer {
         let ItemRequest { key, swap } = *body.downcast().expect("clients send an `ItemRequest`");
         match swap {
             None => world.reply(&from, self.value(&key)),
+            Some(swap) if world.turns_away(&from, swap.value.is_some() && self.value(&key).is_none()) => {}
             Some(swap) if !self.matches(&key, swap.expected) => self.swap(world, &from, &key, swap),
             Some(swap) => {
                 if self.syncing.is_empty() {
@@ -109,6 +112,27 @@ impl Server for ItemServer {
             }
             lives
         });
+    }
+
+    fn offers(&self, kind: FaultKind) -> bool {
+        kind.is_about_data()
+    }
+
+    fn back_up(&self) -> Option<Rc<dyn Any>> {
+        Some(Rc::new(self.clone()))
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        match operation.what {
+            Fault::DeleteLock { .. } | Fault::Flush { .. } => self.items.clear(),
+            Fault::Wipe { .. } | Fault::Restore { .. } => {
+                *self = operation.restored(world.me()).cloned().unwrap_or_default();
+                self.revision += operation.token_raise();
+                self.syncing.clear();
+            }
+            _ => return false,
+        }
+        true
     }
 
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {

@@ -1,5 +1,7 @@
 //! The simulated key-value server.
 
+mod operations;
+
 use super::failover::FailoverMessage;
 use super::keyspace::{KeyState, Keyspace};
 use super::redis_commands::RedisCommands;
@@ -8,10 +10,11 @@ use super::subscriptions::Subscriptions;
 use super::{Answer, Command, Eviction, Persistence, RequiredCopies, SubscriptionRequest, log};
 use crate::stores::log_file::drop_torn_tail;
 use crate::stores::purpose::Purpose;
-use fencepost_model::{EndReason, Mono, ProcessId, RowChange, Span};
-use fencepost_sim::{ConnectionId, DeathCause, LinkId, ReplyTo, Server, ServerContext, StartKind};
+use fencepost_model::{EndReason, FaultKind, Mono, ProcessId, RowChange, Span};
+use fencepost_sim::{ConnectionId, DeathCause, LinkId, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::collections::VecDeque;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// Time between two runs of the cycle that removes expired keys (`hz 10`).
@@ -29,12 +32,17 @@ const REWRITE_MIN: usize = 4096;
 const CYCLE_TIMER: u32 = 0;
 const SYNC_TIMER: u32 = 1;
 const SILENCE_TIMER: u32 = 2;
+const PAUSE_TIMER: u32 = 4;
 
 enum Input {
     Command(ReplyTo, Box<Command>, Option<RequiredCopies>),
     Listening(ReplyTo, SubscriptionRequest),
     ExpireCycle,
     Evict,
+    /// An operator deletes the locks, and perhaps the counters of their tokens.
+    Delete {
+        with_counters: bool,
+    },
     Replicate(ReplicationEvent),
 }
 
@@ -89,6 +97,7 @@ pub struct KvServer {
     /// `inputs`.
     waits_for_sync: bool,
     inputs: VecDeque<Input>,
+    pause: Option<operations::WritePause>,
     log_length: usize,
     log_length_rewritten: usize,
     cycle_armed: bool,
@@ -121,6 +130,7 @@ impl KvServer {
             unacknowledged: Vec::new(),
             waits_for_sync: false,
             inputs: VecDeque::new(),
+            pause: None,
             log_length: 0,
             log_length_rewritten: 0,
             cycle_armed: false,
@@ -163,6 +173,7 @@ impl KvServer {
     /// Handles an input in one turn of the event loop, or queues it while the loop waits for a
     /// sync.
     fn take(&mut self, world: &mut ServerContext<'_>, input: Input) {
+        let Some(input) = self.unless_paused(input) else { return };
         if self.waits_for_sync {
             return self.inputs.push_back(input);
         }
@@ -190,6 +201,7 @@ impl KvServer {
             Input::Evict if self.is_replica() => {}
             Input::Evict if self.eviction == Eviction::VolatileRandom => self.keys.evict(world.random()),
             Input::Evict => {}
+            Input::Delete { with_counters } => self.delete_keys(with_counters),
         }
         self.report_changes(world);
         self.arm_cycle(world);
@@ -206,8 +218,8 @@ impl KvServer {
     ) -> Option<(ReplyTo, Answer)> {
         let answer = match command {
             _ if self.is_replica() => Answer::ReadOnly,
-            Command::Redis(words) => self.run_redis(words, world.wall()),
-            _ => self.keys.execute(command, world.wall().as_millis()),
+            _ if world.write_block().is_some() => self.run_unless_blocked(world, &from, command)?,
+            _ => self.run(world, command),
         };
         if let Some(channel) = command.published(&answer) {
             // Like Redis, send published messages together with the replies of this event loop iteration.
@@ -228,6 +240,14 @@ impl KvServer {
             return None;
         }
         Some((from, answer))
+    }
+
+    #[inline(always)]
+    fn run(&mut self, world: &mut ServerContext<'_>, command: &Command) -> Answer {
+        match command {
+            Command::Redis(words) => self.run_redis(words, world.wall()),
+            _ => self.keys.execute(command, world.wall().as_millis()),
+        }
     }
 
     /// Reports the changes to keys as store events, and encodes them for the append-only file and for
@@ -416,6 +436,7 @@ impl Server for KvServer {
 
     fn disconnected(&mut self, _: &mut ServerContext<'_>, _: ProcessId, connection: ConnectionId) {
         self.subscriptions.closed(connection);
+        self.pause.iter_mut().for_each(|pause| pause.drop_commands_of(connection));
     }
 
     fn linked(&mut self, world: &mut ServerContext<'_>, link: LinkId, peer: ProcessId) {
@@ -439,6 +460,7 @@ impl Server for KvServer {
     fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
         match timer {
             CYCLE_TIMER => self.take(world, Input::ExpireCycle),
+            PAUSE_TIMER => self.check_pause(world),
             SILENCE_TIMER => self.is_silent = false,
             SYNC_TIMER if self.sync_runs => {
                 self.sync_armed = false;
@@ -463,7 +485,9 @@ impl Server for KvServer {
         while let Some(input) = self.inputs.pop_front() {
             match &input {
                 Input::Command(from, ..) | Input::Listening(from, _) => world.on_behalf_of(from),
-                Input::ExpireCycle | Input::Evict | Input::Replicate(_) => world.by_itself(),
+                Input::ExpireCycle | Input::Evict | Input::Delete { .. } | Input::Replicate(_) => {
+                    world.by_itself()
+                }
             }
             self.carry_out(world, input);
         }
@@ -472,6 +496,22 @@ impl Server for KvServer {
             self.answer(world);
         }
         self.end_turn(world);
+    }
+
+    fn offers(&self, kind: FaultKind) -> bool {
+        match kind {
+            FaultKind::Evict => self.eviction != Eviction::Never,
+            FaultKind::Failover => self.replication.is_some(),
+            _ => kind.is_about_data(),
+        }
+    }
+
+    fn back_up(&self) -> Option<Rc<dyn Any>> {
+        Some(Rc::new(self.keys.rows().clone()))
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        self.undergo(world, operation)
     }
 
     fn evict(&mut self, world: &mut ServerContext<'_>) {
@@ -513,6 +553,7 @@ impl Server for KvServer {
         self.redis_commands = RedisCommands::default();
         self.answers.clear();
         self.inputs.clear();
+        self.pause = None;
         self.waits_for_sync = false;
         self.is_silent = false;
         (self.cycle_armed, self.sync_armed, self.sync_runs) = (false, false, false);

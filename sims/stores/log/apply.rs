@@ -1,11 +1,12 @@
 //! Applies committed entries to the state machine, and takes and restores snapshots.
 
 use super::journal;
+use super::membership::Membership;
 use super::message::{LogAnswer, LogAnswerOf, Proposal};
 use super::record::StoredSnapshot;
 use super::server::digest_of;
-use super::sessions::CommandDecision;
-use super::{AppliedEntry, LogServer, StateMachine, from_snapshot, to_bytes};
+use super::sessions::{CommandDecision, Sessions};
+use super::{AppliedEntry, LogServer, StateMachine, to_bytes};
 use fencepost_model::LogChange;
 use fencepost_sim::ServerContext;
 use raft::Ready;
@@ -67,13 +68,18 @@ impl<M: StateMachine> LogServer<M> {
             }
             Proposal::Call { name, command, .. } | Proposal::Plain { name, command } => (Some(name), command),
             Proposal::Own(command) => (None, command),
+            Proposal::Operator(number) => {
+                self.apply_step(world, number);
+                return LogAnswer::Deposed;
+            }
         };
-        if let Some((check, name)) = self.machine.health_check_of(&command, index).zip(name) {
-            self.health_checks.add(check, name);
-        }
         let ended = self.machine.ended_by(&command);
         let too_early = ended.and_then(|deadline| self.leading.deadlines.remaining(deadline, world.mono()));
-        let mut entry = AppliedEntry { index, name, too_early, rows: Vec::new() };
+        let mut entry =
+            AppliedEntry { index, name, too_early, may_repeat: self.cluster.may_go_back, rows: Vec::new() };
+        if let Some((check, name)) = self.machine.health_check_of(&command, entry.fresh_id()).zip(name) {
+            self.health_checks.add(check, name);
+        }
         let answer = self.machine.apply(command, &mut entry);
         for (cause, key, change) in entry.rows {
             match cause {
@@ -93,11 +99,14 @@ impl<M: StateMachine> LogServer<M> {
     /// log before it. A few entries are kept, for members that lag a little.
     pub(super) fn compact(&mut self, world: &mut ServerContext<'_>) {
         let (applied, every) = (self.applied, self.settings.snapshot_every);
-        if applied < self.raft_node().storage().stored_snapshot().index + every {
+        // A new member takes only a snapshot that lists it.
+        let has_new_members = std::mem::take(&mut self.cluster.has_changed);
+        if applied < self.raft_node().storage().stored_snapshot().index + every && !has_new_members {
             return;
         }
         world.report_log_change(LogChange::Snapshotted);
-        let data = to_bytes(&(&self.sessions, self.machine.snapshot()));
+        let (data, voters) = (self.snapshot(), self.cluster.membership.voters.clone());
+        self.raft_node().storage().set_voters(voters);
         self.raft_node().storage().compact(applied, data, every / 4);
         journal::rewrite(world, self.raft_node().storage());
     }
@@ -108,16 +117,33 @@ impl<M: StateMachine> LogServer<M> {
         let metadata = ready.snapshot().get_metadata();
         let (index, term) = (metadata.index, metadata.term);
         let data = ready.snapshot().data.to_vec();
-        self.restore(&data);
+        self.cluster.membership = self.restore(&data);
+        self.raft_node().storage().set_voters(metadata.get_conf_state().voters.clone());
         self.applied = index;
         self.raft_node().storage().install(StoredSnapshot { index, term, data });
         world.report_log_change(LogChange::Installed { index, term });
     }
 
-    /// Restores the state machine and its sessions. An empty snapshot gives the initial state.
-    pub(super) fn restore(&mut self, snapshot: &[u8]) {
-        let (sessions, state): (_, Vec<u8>) = from_snapshot(snapshot);
+    /// The replicated state. It lists the members only once they have changed.
+    pub(super) fn snapshot(&self) -> Vec<u8> {
+        let mut data = to_bytes(&(&self.sessions, self.machine.snapshot()));
+        if self.cluster.membership != self.cluster.first {
+            data.extend(to_bytes(&self.cluster.membership));
+        }
+        data
+    }
+
+    /// Restores the state machine and its sessions, and returns the members. An empty snapshot gives the initial state.
+    pub(super) fn restore(&mut self, snapshot: &[u8]) -> Membership {
+        if snapshot.is_empty() {
+            self.sessions = Sessions::default();
+            self.machine.restore(&[]);
+            return self.cluster.configured.clone();
+        }
+        let ((sessions, state), members): ((_, Vec<u8>), _) =
+            postcard::take_from_bytes(snapshot).expect("a member has written the snapshot");
         self.sessions = sessions;
         self.machine.restore(&state);
+        postcard::from_bytes(members).unwrap_or_else(|_| self.cluster.first.clone())
     }
 }

@@ -198,6 +198,9 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
     ) -> Reply<LogAnswerOf<M>> {
         let waits_for_turn = matches!((purpose, ask), (Purpose::Acquire, LogRequest::Watch(_)));
         let mut hops = 0;
+        if let Some(member) = self.members.entry_point() {
+            self.state.member.set(member);
+        }
         while self.env.mono() < until {
             let member = self.state.member.get();
             let deadline = until.min(self.env.mono() + self.timeout);

@@ -8,7 +8,7 @@ use super::LogSettings;
 use super::backlog::Backlogs;
 use super::storage::LogStorage;
 use fencepost_model::Digest;
-use raft::eraftpb::Message;
+use raft::eraftpb::{ConfChange, ConfChangeType, Message};
 use raft::{Config, RawNode, Ready, SnapshotStatus, StateRole};
 
 pub(super) struct Consensus {
@@ -107,6 +107,44 @@ impl Consensus {
     /// Tells the Raft node that the state machine has applied all entries committed so far.
     pub fn applied(&mut self) {
         self.wake().advance_apply();
+    }
+
+    /// Makes Raft count these voters. A member that is not among them stops leading or campaigning.
+    pub fn set_voters(&mut self, voters: &[u64]) {
+        let mut known = self.node.raft.prs().conf().to_conf_state().voters;
+        known.sort_unstable();
+        let added = voters.iter().filter(|id| !known.contains(id)).map(|id| (ConfChangeType::AddNode, *id));
+        let removed =
+            known.iter().filter(|id| !voters.contains(id)).map(|id| (ConfChangeType::RemoveNode, *id));
+        for (change_type, node_id) in added.chain(removed) {
+            let change = ConfChange { change_type, node_id, ..ConfChange::default() };
+            self.wake().apply_conf_change(&change).expect("one voter changes, and another stays");
+        }
+        let raft = &mut self.node.raft;
+        if !voters.contains(&raft.id) {
+            raft.become_follower(raft.term, raft::INVALID_ID);
+            raft.msgs.clear();
+        }
+    }
+
+    /// Begins to pass the leadership to the follower with the longest log, unless that is under way. Returns whether it
+    /// has begun now.
+    pub fn hand_over(&mut self) -> bool {
+        let raft = &self.node.raft;
+        let followers = raft.prs().iter().filter(|(id, _)| **id != raft.id);
+        let best = followers.map(|(id, progress)| (progress.matched, progress.recent_active, *id)).max();
+        let Some((.., best)) = best.filter(|_| raft.lead_transferee.is_none()) else { return false };
+        self.wake().transfer_leader(best);
+        true
+    }
+
+    /// Forgets which entries a follower has, so that it gets all of them again.
+    pub fn refill(&mut self, follower: u64) {
+        let progress = self.wake().raft.mut_prs().get_mut(follower);
+        if let Some(progress) = progress.filter(|it| it.matched > 0) {
+            progress.matched = 0;
+            progress.become_probe();
+        }
     }
 
     pub fn snapshot_lost(&mut self, to: u64) {

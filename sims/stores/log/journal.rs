@@ -1,6 +1,6 @@
 //! The log file of a member: appending to it, and rewriting it.
 
-use super::record::{self, Record, Recovered, StoredState};
+use super::record::{self, Record, Recovered, StoredSnapshot, StoredState};
 use super::storage::{LogStorage, stored};
 use crate::stores::log_file::drop_torn_tail;
 use fencepost_sim::ServerContext;
@@ -35,6 +35,13 @@ pub(super) fn write(world: &mut ServerContext<'_>, state: Option<&HardState>, en
 /// Rewrites the log file in compacted form.
 pub(super) fn rewrite(world: &mut ServerContext<'_>, storage: &LogStorage) {
     world.disk().replace(FILE, compacted(storage));
+}
+
+/// Gives a server that is down a log with nothing but this snapshot.
+pub(super) fn install(world: &mut ServerContext<'_>, snapshot: StoredSnapshot) {
+    let state = StoredState { term: snapshot.term, vote: 0, commit: snapshot.index };
+    let found = Recovered { state, start: (snapshot.index, snapshot.term), snapshot, entries: Vec::new() };
+    world.disk().install(FILE, compacted(&LogStorage::recovered(Vec::new(), found)));
 }
 
 /// Serializes the current state of the log as a new file, without superseded records.

@@ -23,6 +23,8 @@ pub struct AppliedEntry {
     /// The time left on this member's own timer, if the command expires a session or lease too early;
     /// otherwise `None`. It differs between members, so it must not affect the replicated state.
     pub too_early: Option<Span>,
+    /// Whether the log may have gone back, so that its indexes can come again.
+    pub(super) may_repeat: bool,
     /// The changes to report as store events, each with the command that it is attributed to.
     pub(super) rows: Vec<(Option<CommandId>, Arc<str>, RowChange)>,
 }
@@ -96,6 +98,29 @@ pub trait StateMachine: 'static {
     /// The command that a leader proposes when a deadline has passed.
     fn command_at_deadline(&self, deadline: Self::Deadline) -> Self::Command;
 
+    /// Deletes all locks, as an operator would. Sessions and revisions stay. By default, everything is lost.
+    #[doc(hidden)]
+    fn delete_locks(&mut self, _index: u64) {
+        self.restore(&[]);
+    }
+
+    /// Adds to the counters from which tokens come, apart from the index of the log.
+    #[doc(hidden)]
+    fn raise_tokens(&mut self, _by: u64) {}
+
+    /// Whether a full store refuses this command.
+    #[doc(hidden)]
+    fn adds_data(&self, _command: &Self::Command) -> bool {
+        true
+    }
+
+    /// Whether a leader sends its whole log again to a member that has lost it. Otherwise, as in etcd, that member
+    /// exits.
+    #[doc(hidden)]
+    fn refills_empty_members(&self) -> bool {
+        false
+    }
+
     /// The whole state as bytes.
     fn snapshot(&self) -> Vec<u8>;
 
@@ -118,6 +143,11 @@ pub(crate) fn from_snapshot<T: DeserializeOwned + Default>(snapshot: &[u8]) -> T
 impl AppliedEntry {
     pub fn at(index: u64) -> AppliedEntry {
         AppliedEntry { index, ..AppliedEntry::default() }
+    }
+
+    /// An id for a new session or lease. Real stores never repeat one, even if they lose their data.
+    pub(crate) fn fresh_id(&self) -> u64 {
+        self.name.filter(|_| self.may_repeat).map_or(self.index, |name| name.session >> 1)
     }
 
     /// Records a change that the current command made to a key.

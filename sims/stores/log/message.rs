@@ -67,4 +67,6 @@ pub enum Proposal<C> {
         name: CommandId,
         command: C,
     },
+    /// The request of an operator that has this number, such as a change of members.
+    Operator(usize),
 }

@@ -14,6 +14,7 @@ mod health_checks;
 mod journal;
 mod leading;
 mod machine;
+mod membership;
 mod message;
 mod port;
 mod promises;

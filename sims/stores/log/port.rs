@@ -13,6 +13,11 @@ use std::rc::Rc;
 pub trait Members<M: StateMachine>: Clone + 'static {
     fn count(&self) -> usize;
 
+    /// The member with which each call begins; `None` for the one that has answered last.
+    fn entry_point(&self) -> Option<usize> {
+        None
+    }
+
     /// Asks one member, and waits for its answer until `deadline` on the local monotonic clock.
     fn ask(
         &self,
@@ -44,17 +49,24 @@ pub(crate) fn connect<S, L: Lock>(
 pub struct SimMembers {
     env: SimEnv,
     members: Rc<[ProcessId]>,
+    entry_point: Option<usize>,
 }
 
 impl SimMembers {
     pub fn new(env: SimEnv, members: Rc<[ProcessId]>) -> SimMembers {
-        SimMembers { env, members }
+        let entry_point =
+            env.deployed_servers().and_then(|servers| members.iter().position(|it| *it == servers[0]));
+        SimMembers { env, members, entry_point }
     }
 }
 
 impl<M: StateMachine> Members<M> for SimMembers {
     fn count(&self) -> usize {
         self.members.len()
+    }
+
+    fn entry_point(&self) -> Option<usize> {
+        self.entry_point
     }
 
     fn ask(

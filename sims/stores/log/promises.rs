@@ -1,5 +1,6 @@
 //! Tells the checkers what a member promises to the others, and what it has after a restart.
 
+use super::membership::place_of;
 use super::storage::LogStorage;
 use fencepost_model::{LogChange, ProcessId};
 use fencepost_sim::ServerContext;
@@ -18,7 +19,7 @@ pub(super) fn report_sent(world: &mut ServerContext<'_>, message: &Message, to: 
 
 pub(super) fn report_recovered(world: &mut ServerContext<'_>, storage: &LogStorage, members: &[ProcessId]) {
     let (state, last) = (storage.state(), storage.start().0 + storage.all().len() as u64);
-    let vote = state.vote.checked_sub(1).map(|place| members[place as usize]);
+    let vote = (state.vote > 0).then(|| members[place_of(state.vote)]);
     world.report_log_change(LogChange::Recovered { term: state.term, vote, last });
     world.report_log_change(LogChange::Stored { last });
 }

@@ -5,27 +5,36 @@
 //! new one. A leader may send entries to its followers before its own sync is done (Ongaro's dissertation,
 //! section 10.2.1).
 
+mod cluster;
+mod operations;
+
 use super::consensus::Consensus;
 use super::deadlines::Deadlines;
 use super::following::{FollowerState, Renewal};
 use super::health_checks::HealthChecks;
 use super::leading::{Clocks, LeaderState};
+use super::membership::place_of;
 use super::message::{LogAnswerOf, LogRequest, LogRequestOf, Proposal};
+use super::record::StoredSnapshot;
 use super::sessions::Sessions;
 use super::storage::LogStorage;
 use super::{LogSettings, ProtocolDefects, ReadMode, StateMachine, to_bytes};
 use super::{journal, promises};
 use crate::stores::kv::{arm, next_beat};
-use fencepost_model::{Digest, LogChange, Mono, Plan, ProcessId, Span};
-use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
+use cluster::Cluster;
+use fencepost_model::{Digest, FaultKind, LogChange, Mono, Plan, ProcessId, Span};
+use fencepost_sim::{DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use raft::Ready;
 use raft::eraftpb::{Entry, Message, MessageType};
 use std::any::Any;
 use std::collections::{BTreeMap, VecDeque};
+use std::rc::Rc;
 
 const TICK: u32 = 0;
 /// The time of a watch is over. Only needed if ticks can be late.
 const WATCH_ENDS: u32 = 1;
+/// The member has lost entries on which its leader counts.
+const EXIT: u32 = 2;
 
 enum Input<M: StateMachine> {
     Client(ReplyTo, LogRequestOf<M>),
@@ -41,6 +50,7 @@ pub struct LogServer<M: StateMachine> {
     members: Vec<ProcessId>,
     /// Index of this member in `members`.
     place: usize,
+    pub(super) cluster: Cluster,
     pub(super) machine: M,
     pub(super) sessions: Sessions<M::Answer>,
     /// The Raft node; `None` while the process is down.
@@ -78,10 +88,12 @@ impl<M: StateMachine> LogServer<M> {
         machine: M,
         protocol_defects: ProtocolDefects,
     ) -> Box<dyn Server> {
+        let members = super::port::members_of(plan);
         Box::new(LogServer {
             settings,
             protocol_defects,
-            members: super::port::members_of(plan),
+            cluster: Cluster::new(plan, members.len(), place),
+            members,
             place,
             machine,
             sessions: Sessions::default(),
@@ -101,6 +113,37 @@ impl<M: StateMachine> LogServer<M> {
 
     pub(super) fn raft_node(&mut self) -> &mut Consensus {
         self.raft_node.as_mut().expect("a running member has a Raft node")
+    }
+
+    /// Builds the Raft node and the state machine from the disk.
+    fn load(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
+        let mut recovered = journal::open(world);
+        self.applied = recovered.snapshot.index;
+        self.cluster.membership = self.restore(&recovered.snapshot.data);
+        let voters = self.recover_members(world, &mut recovered);
+        let storage = LogStorage::recovered(voters, recovered);
+        self.raft_node = Some(Consensus::new(self.cluster.id, storage, &self.settings, world.random()));
+        if boot == StartKind::Again {
+            self.report_log(world);
+            let promised = self.settings.reads == ReadMode::Lease;
+            self.no_vote_until = promised.then(|| world.mono() + self.settings.election_timeout);
+        }
+    }
+
+    /// Drops all that is only in memory.
+    fn forget(&mut self) {
+        self.raft_node = None;
+        self.writing = None;
+        self.inputs.clear();
+        self.leading = LeaderState::new();
+        self.following.clear();
+        self.own_timers.iter_mut().for_each(Deadlines::forget);
+        self.snapshots_sent.clear();
+        self.no_vote_until = None;
+        self.elected = 0;
+        self.applied = 0;
+        self.restore(&[]);
+        self.cluster.forget();
     }
 
     /// Handles an input, or queues it while the loop waits for the disk. At most one tick is
@@ -126,7 +169,10 @@ impl<M: StateMachine> LogServer<M> {
             Input::Client(from, LogRequest::Watch(watch)) => self.handle_watch(world, from, watch),
             Input::Message(mut message) => {
                 self.misread(&mut message);
-                if !self.ignores_vote_request(world, &message) {
+                if self.is_for_me(world, &message)
+                    && !self.ignores_vote_request(world, &message)
+                    && self.fits_log(world, &message)
+                {
                     self.raft_node().step(*message);
                 }
             }
@@ -168,6 +214,12 @@ impl<M: StateMachine> LogServer<M> {
         proposal: Proposal<M::Command>,
     ) {
         if let Proposal::Call { name, command, .. } | Proposal::Plain { name, command } = &proposal {
+            if world.write_block().is_some()
+                && self.raft_node().leads()
+                && world.turns_away(&from, self.machine.adds_data(command))
+            {
+                return;
+            }
             if let Some(deadline) = self.machine.renewed_by_command(command) {
                 self.leading.deadlines.renew(deadline, world.mono());
             }
@@ -182,7 +234,12 @@ impl<M: StateMachine> LogServer<M> {
     fn handle_query(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, query: M::Query) {
         let now = clocks(world);
         let (leads, serves) = (self.raft_node().leads(), self.raft_node().serves());
-        let by_lease = self.settings.reads == ReadMode::Lease && serves && self.leading.has_lease(now);
+        // A successor that was asked to take over does not wait for the end of the lease.
+        let may_be_replaced = self.cluster.handed_over_in == self.raft_node().term();
+        let by_lease = self.settings.reads == ReadMode::Lease
+            && serves
+            && !may_be_replaced
+            && self.leading.has_lease(now);
         let too_early = self.protocol_defects.reads_early && !serves;
         if leads && (by_lease || too_early || self.settings.defects.reads_from_memory) {
             world.reply(&from, LogAnswerOf::<M>::View(self.machine.query(&query)));
@@ -221,7 +278,9 @@ impl<M: StateMachine> LogServer<M> {
     /// The leader's index among the members, to redirect clients; `None` if the leader is unknown or is this
     /// member.
     fn hint(&mut self) -> Option<usize> {
-        let place = (self.raft_node().leader() as usize).checked_sub(1);
+        // A removed member is not told of later leaders.
+        let leader = self.raft_node().leader();
+        let place = (leader > 0 && self.cluster.has_me()).then(|| place_of(leader));
         place.filter(|place| *place != self.place)
     }
 
@@ -246,6 +305,9 @@ impl<M: StateMachine> LogServer<M> {
                 self.raft_node().propose_own(to_bytes(&proposal));
             }
         }
+        if serves && self.cluster.has_requests() {
+            self.serve_operator(world);
+        }
         if self.settings.reads == ReadMode::Lease {
             self.confirm_leadership(world, true);
         }
@@ -255,6 +317,7 @@ impl<M: StateMachine> LogServer<M> {
     fn settles_in(&self, world: &mut ServerContext<'_>) -> Span {
         let timeout = self.settings.election_timeout;
         let is_calm = world.skips_idle()
+            && !(self.cluster.has_requests() && self.cluster.has_me())
             && world.time_since_fault() > timeout + timeout
             && !self.leading.deadlines.any_ends_by(world.mono() + timeout);
         if is_calm { Span::ZERO } else { timeout }
@@ -371,7 +434,7 @@ impl<M: StateMachine> LogServer<M> {
             {
                 message.commit = self.raft_node().storage().state().commit;
             }
-            let to = self.members[message.to as usize - 1];
+            let to = self.members[place_of(message.to)];
             promises::report_sent(world, &message, to);
             world.send(to, label(message.get_msg_type()), message);
         }
@@ -435,17 +498,7 @@ pub(super) fn digest_of(bytes: &[u8]) -> u64 {
 
 impl<M: StateMachine> Server for LogServer<M> {
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
-        let recovered = journal::open(world);
-        let voters = (1..=self.members.len() as u64).collect();
-        let storage = LogStorage::recovered(voters, recovered);
-        self.applied = storage.stored_snapshot().index;
-        self.restore(&storage.stored_snapshot().data.clone());
-        self.raft_node = Some(Consensus::new(self.place as u64 + 1, storage, &self.settings, world.random()));
-        if boot == StartKind::Again {
-            self.report_log(world);
-            let promised = self.settings.reads == ReadMode::Lease;
-            self.no_vote_until = promised.then(|| world.mono() + self.settings.election_timeout);
-        }
+        self.load(world, boot);
         world.report_up(false);
         arm(world, self.settings.tick(), TICK);
         self.process_pending(world);
@@ -468,6 +521,10 @@ impl<M: StateMachine> Server for LogServer<M> {
     }
 
     fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
+        if timer == EXIT {
+            world.stay_down_after_data_loss();
+            return;
+        }
         if timer == WATCH_ENDS {
             if self.writing.is_none() {
                 self.process_pending(world);
@@ -498,17 +555,21 @@ impl<M: StateMachine> Server for LogServer<M> {
         self.process_pending(world);
     }
 
+    fn offers(&self, kind: FaultKind) -> bool {
+        use FaultKind::{AddMember, Failover, NewCluster, RemoveMember, ReplaceMember};
+        let needs_peers = matches!(kind, Failover | AddMember | RemoveMember | ReplaceMember | NewCluster);
+        kind.is_about_data() || needs_peers && self.members.len() > 1
+    }
+
+    fn back_up(&self) -> Option<Rc<dyn Any>> {
+        Some(Rc::new(StoredSnapshot { index: self.applied, term: 1, data: self.snapshot() }))
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        self.undergo(world, operation)
+    }
+
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {
-        self.raft_node = None;
-        self.writing = None;
-        self.inputs.clear();
-        self.leading = LeaderState::new();
-        self.following.clear();
-        self.own_timers.iter_mut().for_each(Deadlines::forget);
-        self.snapshots_sent.clear();
-        self.no_vote_until = None;
-        self.elected = 0;
-        self.applied = 0;
-        self.restore(&[]);
+        self.forget();
     }
 }

@@ -59,6 +59,12 @@ pub(crate) struct ProtocolDefects {
     pub counts_stale_votes: bool,
     /// A new leader answers reads before it has applied an entry of its own term.
     pub reads_early: bool,
+    /// A leader removes a member, and goes on to the next change, before the removal is committed.
+    pub removes_at_once: bool,
+    /// A server that restarts counts the members with which the cluster began.
+    pub forgets_members: bool,
+    /// A new member counts only itself until it has learnt of the others.
+    pub joiner_counts_itself: bool,
 }
 
 impl LogSettings {

@@ -33,6 +33,11 @@ impl LogStorage {
         &self.voters
     }
 
+    /// Sets the voters that go with the latest snapshot.
+    pub fn set_voters(&mut self, voters: Vec<u64>) {
+        self.voters = voters;
+    }
+
     pub fn state(&self) -> &HardState {
         &self.state
     }

@@ -1,12 +1,15 @@
 //! The simulated server of registers.
 
+mod operations;
+
 use super::{AcceptedVersion, Acceptor, BallotCheck, RegisterAnswer, RegisterRequest, RegisterState, log};
 use crate::stores::log_file::drop_torn_tail;
 use crate::stores::written;
-use fencepost_model::{EndReason, RowChange, StoreValue};
-use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
+use fencepost_model::{EndReason, FaultKind, RowChange, StoreValue};
+use fencepost_sim::{DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::collections::VecDeque;
+use std::rc::Rc;
 use std::sync::Arc;
 
 const FILE: &str = "registers.log";
@@ -204,6 +207,9 @@ impl Server for RegisterServer {
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
         let request: RegisterRequest = *body.downcast().expect("clients send a `RegisterRequest`");
+        if !matches!(request, RegisterRequest::Read { .. }) && world.turns_away(&from, true) {
+            return;
+        }
         if self.waits_for_sync {
             return self.inputs.push_back((from, request));
         }
@@ -220,6 +226,18 @@ impl Server for RegisterServer {
             self.execute(from, &request);
         }
         self.end_batch(world);
+    }
+
+    fn offers(&self, kind: FaultKind) -> bool {
+        kind.is_about_data()
+    }
+
+    fn back_up(&self) -> Option<Rc<dyn Any>> {
+        Some(Rc::new(self.visible.clone()))
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        self.undergo(world, operation)
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {

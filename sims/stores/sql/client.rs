@@ -50,7 +50,8 @@ pub(crate) struct SqlDriver {
 impl SqlDriver {
     pub fn new(client: ClientContext) -> SqlDriver {
         let (host, has_failed_over, idle) = Default::default();
-        SqlDriver { env: client.env, hosts: client.servers, host, has_failed_over, idle }
+        let hosts = client.env.deployed_servers().unwrap_or(client.servers);
+        SqlDriver { env: client.env, hosts, host, has_failed_over, idle }
     }
 
     /// Takes a connection from the pool, or makes a new one.

@@ -1,7 +1,7 @@
 //! The write-ahead log: makes commits durable, ships them to the standby, and decides who is the primary.
 
 use super::{RowWrites, SqlSessionId, StandbyMode};
-use fencepost_model::ProcessId;
+use fencepost_model::{Mono, ProcessId};
 use fencepost_sim::{ReplyTo, ServerContext};
 
 /// The write-ahead log file. Each commit appends one byte, so its length shows how many commits survived a
@@ -14,8 +14,8 @@ pub(super) const HEARTBEATS: u64 = 4;
 #[derive(Clone)]
 pub(super) struct LoggedCommit {
     pub writes: RowWrites,
-    /// The database session that committed the transaction.
-    pub session: SqlSessionId,
+    /// The database session that committed the transaction; `None` if an operator did.
+    pub session: Option<SqlSessionId>,
     /// The client request that caused the commit. Used only to attribute store events.
     pub cause: ReplyTo,
 }
@@ -57,6 +57,10 @@ pub(super) struct WriteAheadLog {
     /// the standby has taken over.
     is_unconfirmed: bool,
     missed_heartbeats: u64,
+    /// Changes when the log starts over. Servers on different timelines ignore each other.
+    timeline: u64,
+    /// The time from which an operator wants this standby to take over.
+    pub promoted_at: Option<Mono>,
 }
 
 impl WriteAheadLog {
@@ -73,6 +77,26 @@ impl WriteAheadLog {
             recovered,
             is_unconfirmed: false,
             missed_heartbeats: 0,
+            timeline: 0,
+            promoted_at: None,
+        }
+    }
+
+    pub fn visible(&self) -> &[LoggedCommit] {
+        &self.commits[..self.applied]
+    }
+
+    /// Replaces the log of a server that is down.
+    pub fn start_over(&mut self, world: &mut ServerContext<'_>, commits: Vec<LoggedCommit>, timeline: u64) {
+        world.disk().install(FILE, vec![1; commits.len()]);
+        *self = WriteAheadLog { commits, timeline, ..WriteAheadLog::new(self.role, self.mode, self.peer) };
+    }
+
+    /// A primary sends its whole log to a standby that starts over. A standby cannot follow a primary that does, so
+    /// it takes over.
+    pub fn peer_starts_over(&mut self, timeline: u64) {
+        if self.role == Role::Primary {
+            (self.timeline, self.acknowledged) = (timeline, 0);
         }
     }
 
@@ -120,10 +144,10 @@ impl WriteAheadLog {
     fn send_to_peer(&self, world: &mut ServerContext<'_>) {
         let Some(peer) = self.peer.filter(|_| self.needs_heartbeats()) else { return };
         if self.role == Role::Standby {
-            return world.send(peer, "replicate-ack", LogMessage::Has(self.synced));
+            return world.send(peer, "replicate-ack", (self.timeline, LogMessage::Has(self.synced)));
         }
         let missing = self.commits[self.acknowledged..self.synced].to_vec();
-        world.send(peer, "replicate", LogMessage::Commits(self.acknowledged, missing));
+        world.send(peer, "replicate", (self.timeline, LogMessage::Commits(self.acknowledged, missing)));
     }
 
     /// Sends a heartbeat on the primary, or counts a missed one on the standby. Returns whether the standby
@@ -131,7 +155,9 @@ impl WriteAheadLog {
     pub fn heartbeat(&mut self, world: &mut ServerContext<'_>) -> bool {
         self.send_to_peer(world);
         self.missed_heartbeats += u64::from(self.role == Role::Standby);
-        let takes_over = self.missed_heartbeats > HEARTBEATS && self.applied == self.commits.len();
+        let is_promoted = self.promoted_at.is_some_and(|at| at <= world.mono());
+        let takes_over =
+            (is_promoted || self.missed_heartbeats > HEARTBEATS) && self.applied == self.commits.len();
         if takes_over {
             (self.role, self.mode) = (Role::Primary, StandbyMode::None);
         }
@@ -140,15 +166,23 @@ impl WriteAheadLog {
 
     /// Handles a replication message from the peer server. Returns whether this server must step down as
     /// primary.
-    pub fn receive(&mut self, world: &mut ServerContext<'_>, from: ProcessId, message: LogMessage) -> bool {
+    pub fn receive(
+        &mut self,
+        world: &mut ServerContext<'_>,
+        from: ProcessId,
+        (timeline, message): (u64, LogMessage),
+    ) -> bool {
         match message {
+            _ if timeline != self.timeline => {}
             LogMessage::Commits(first, commits) if self.role == Role::Standby => {
                 self.missed_heartbeats = 0;
                 for commit in commits.into_iter().skip(self.commits.len() - first) {
                     self.append(world, commit);
                 }
             }
-            LogMessage::Commits(..) => world.send(from, "replicate-ack", LogMessage::TookOver),
+            LogMessage::Commits(..) => {
+                world.send(from, "replicate-ack", (self.timeline, LogMessage::TookOver))
+            }
             LogMessage::Has(count) => {
                 (self.acknowledged, self.is_unconfirmed) = (self.acknowledged.max(count), false);
             }

@@ -15,7 +15,7 @@ mod statement;
 pub(crate) use client::{SqlConnection, SqlDriver};
 pub use engine::{SessionEffect, SqlEngine, SqlRules, SqlSessionId};
 pub use rows::RowWrites;
-pub(crate) use server::{SqlServer, VERSION_SUFFIX};
+pub(crate) use server::{LocksKept, SqlServer, VERSION_SUFFIX};
 pub use settings::{Dialect, Isolation, PoolMode, SqlSettings, StandbyMode};
 pub(crate) use settings::{LONGEST_COMMIT, SQL_DESCRIPTOR};
 pub use statement::{

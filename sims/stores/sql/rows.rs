@@ -30,6 +30,17 @@ impl RowWrites {
         self.0.iter().map(|(key, version)| (key, version.map(|version| version.row)))
     }
 
+    /// The writes that delete all these rows.
+    pub(super) fn deletion(&self) -> RowWrites {
+        RowWrites(self.0.iter().map(|(key, _)| (key.clone(), None)).collect())
+    }
+
+    /// Adds to the column `version` in the rows that use it.
+    pub(super) fn raise_versions(&mut self, by: u64) {
+        let rows = self.0.iter_mut().filter_map(|(_, version)| version.as_mut());
+        rows.filter(|it| it.row.version > 0).for_each(|it| it.row.version += by);
+    }
+
     pub(super) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }

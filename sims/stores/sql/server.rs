@@ -1,13 +1,16 @@
 //! The simulated SQL server: connects the engine to the network and the write-ahead log, and reports store
 //! events.
 
+mod operations;
+
 use super::log::{HEARTBEATS, LoggedCommit, Role, WriteAheadLog};
 use super::pooler::Pooler;
 use super::{SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRow, SqlSessionId, SqlSettings, Statement};
 use fencepost_lock::{Resource, ResourceRequest};
-use fencepost_model::{EndReason, Gate, Mono, Plan, ProcessId, RowChange, Span, StoreValue};
-use fencepost_sim::{ConnectionId, DeathCause, ReplyTo, Server, ServerContext, StartKind};
+use fencepost_model::{EndReason, FaultKind, Gate, Mono, Plan, ProcessId, RowChange, Span, StoreValue};
+use fencepost_sim::{ConnectionId, DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// The key suffix for a row's `version` column in store events. That event comes just before the row's own.
@@ -40,12 +43,20 @@ struct LastRequest {
     access: Option<ResourceRequest>,
 }
 
+/// The place of a lock in the database, which decides what an operator can do to it.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) enum LocksKept {
+    InRows,
+    InSessions,
+}
+
 /// A simulated SQL server, either the primary or its standby.
 ///
 /// In store events, a lock taken by a session appears as `Created`, and a committed row as `Changed`. The
 /// event's value is the row's lease expiry (column `until`), or an opaque value if the row has no owner.
 pub(crate) struct SqlServer {
     settings: SqlSettings,
+    keeps: LocksKept,
     engine: SqlEngine,
     pooler: Pooler,
     log: WriteAheadLog,
@@ -58,13 +69,22 @@ pub(crate) struct SqlServer {
 
 impl SqlServer {
     /// Creates the SQL server for the server machine with this index.
-    pub fn boxed(settings: SqlSettings, plan: &Plan, index: usize) -> Box<dyn Server> {
+    pub fn boxed(settings: SqlSettings, keeps: LocksKept, plan: &Plan, index: usize) -> Box<dyn Server> {
         let (role, other) = if index == 0 { (Role::Primary, "replica") } else { (Role::Standby, "store") };
         let peer = plan.machines.iter().position(|machine| machine.role == other);
         let log = WriteAheadLog::new(role, settings.replication, peer.map(|place| ProcessId(place as u32)));
         let (engine, pooler) = (SqlEngine::new(settings.rules()), Pooler::default());
         let data = Resource::new(Gate::None, plan.workload.locks.len());
-        Box::new(SqlServer { settings, engine, pooler, log, requests: Vec::new(), locks_granted: 0, data })
+        Box::new(SqlServer {
+            settings,
+            keeps,
+            engine,
+            pooler,
+            log,
+            requests: Vec::new(),
+            locks_granted: 0,
+            data,
+        })
     }
 
     /// Applies the commits that have become durable, and handles the engine's pending replies, lock changes
@@ -77,7 +97,7 @@ impl SqlServer {
             if is_primary {
                 world.on_behalf_of(&commit.cause);
                 commit.writes.rows().for_each(|(key, row)| report(world, key, row));
-                self.engine.committed(commit.session);
+                commit.session.into_iter().for_each(|session| self.engine.committed(session));
             }
         }
         while let Some((session, effect)) = self.engine.next_effect() {
@@ -122,7 +142,7 @@ impl SqlServer {
                 world.report_row(&name, RowChange::Removed { reason });
             }
             SessionEffect::Commits(writes) => {
-                self.log.append(world, LoggedCommit { writes, session, cause: from.clone() });
+                self.log.append(world, LoggedCommit { writes, session: Some(session), cause: from.clone() });
             }
             SessionEffect::Ended => self.pooler.session_ended(session, *client),
         }
@@ -206,6 +226,9 @@ impl Server for SqlServer {
         let Some(connection) = from.connection().filter(|_| self.log.accepts_clients()) else {
             return world.reply_without_effect(&from, refusal(SqlError::NotPrimary));
         };
+        if operations::turns_away(world, &from, &statement) {
+            return;
+        }
         let now = world.mono();
         self.engine.set_time(now, world.wall());
         let client = client.unwrap_or_else(|| {
@@ -258,6 +281,22 @@ impl Server for SqlServer {
     fn synced(&mut self, world: &mut ServerContext<'_>, ticket: u32) {
         self.log.synced(world, ticket as usize);
         self.process_effects(world);
+    }
+
+    fn offers(&self, kind: FaultKind) -> bool {
+        match kind {
+            FaultKind::Failover => self.settings.has_standby(),
+            FaultKind::RefuseWrites | FaultKind::Flush => self.keeps == LocksKept::InRows,
+            _ => kind.is_about_data(),
+        }
+    }
+
+    fn back_up(&self) -> Option<Rc<dyn Any>> {
+        Some(Rc::new(self.log.visible().to_vec()))
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        self.undergo(world, operation)
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _: DeathCause) {

@@ -148,8 +148,8 @@ impl StateMachine for Tree {
         }
         match command {
             ZooKeeperCommand::Open { timeout } => {
-                self.sessions.insert(entry.index, OpenSession { timeout, last: 0 });
-                ZooKeeperAnswer::Opened { session: entry.index }
+                self.sessions.insert(entry.fresh_id(), OpenSession { timeout, last: 0 });
+                ZooKeeperAnswer::Opened { session: entry.fresh_id() }
             }
             ZooKeeperCommand::Close { session } | ZooKeeperCommand::Expire { session } => {
                 self.end(session, entry)
@@ -215,6 +215,18 @@ impl StateMachine for Tree {
 
     fn command_at_deadline(&self, session: ZooKeeperSessionId) -> ZooKeeperCommand {
         ZooKeeperCommand::Expire { session }
+    }
+
+    fn delete_locks(&mut self, _index: u64) {
+        self.parents.values_mut().for_each(|parent| parent.children.clear());
+    }
+
+    fn adds_data(&self, command: &ZooKeeperCommand) -> bool {
+        matches!(command, ZooKeeperCommand::Create { .. })
+    }
+
+    fn refills_empty_members(&self) -> bool {
+        true
     }
 
     fn snapshot(&self) -> Vec<u8> {

@@ -48,7 +48,7 @@ fn runs_that_were_not_made_are_not_compared() {
         .run("report whole --against killed --summary")
         .expect(0, &["0 for the worse", "baseline is incomplete"]);
     let page = project.run("report killed --against whole --out -").expect(0, &["Runs are missing"]);
-    assert!(!page.contains("held now"), "{page}");
+    assert!(!page.contains("passed now"), "{page}");
 }
 
 #[test]

@@ -31,6 +31,12 @@ fn fault(kind: &str) -> String {
         "delay" | "reorder" => "who = 'resource', by = '200ms', hold = '5s'",
         "loss" | "duplicate" => "who = 'resource', rate = '90%', hold = '5s'",
         "skew" => return "[{ skew = { who = 'redis', by = '1s' } }]".to_owned(),
+        "backup" | "failover" | "delete-lock" | "flush" => "",
+        "restore" => return "[{ at = '2s', backup = {} }, { at = '3s', restore = {} }]".to_owned(),
+        "rolling-restart" => "gap = '1s'",
+        "refuse-writes" => "hold = '3s'",
+        "add-member" | "remove-member" | "replace-member" | "new-cluster" => "who = 'node-1'",
+        "deploy" => "who = 'c1'",
         "jump" => "who = 'c1', by = '1s'",
         "drift" => "who = 'c1', ppm = 100000",
         "message" => return "[{ message = { kind = 'write', delay = '1s' } }]".to_owned(),
@@ -75,6 +81,10 @@ fn preparation(path: &str) -> &'static [(&'static str, &'static str)] {
         _ if is_about_files(path) => {
             &[("variant.it", "{ lock = 'with-files' }"), ("workload.hold", "'100ms'"), ("length", "'2s'")]
         }
+        "fault.failover.demote" => &[("variant.it", "{ lock = 'redis-failover' }"), ("fault.at", "'3s'")],
+        "fault.only" => &[("variant.other", "{ lock = 'none' }")],
+        "fault.deploy.servers" => &[("variant.it", "{ lock = 'redlock' }")],
+        _ if is_about_servers(path) => &[("variant.it", "{ lock = 'raft' }"), ("fault.at", "'3s'")],
         "clock.skew" => &[("variant.it", BY_CLIENT_CLOCKS)],
         "fault.every" | "fault.on" | "fault.at-point" => &[("fault.at", "")],
         "fault.message.lose" | "fault.message.duplicate" => &[("fault.message.delay", "")],
@@ -87,12 +97,22 @@ fn is_about_files(path: &str) -> bool {
     fencepost::model::FaultKind::OF_FILES.iter().any(|kind| path.split('.').nth(1) == Some(kind.word()))
 }
 
+/// Whether the key belongs to an operation on servers.
+fn is_about_servers(path: &str) -> bool {
+    let kind = path.split('.').nth(1).and_then(fencepost::model::FaultKind::of);
+    kind.is_some_and(|kind| kind.is_operation() && kind.word() != "deploy")
+}
+
 /// Two values for a key; an empty one leaves it out.
 fn values(path: &str) -> [&'static str; 2] {
     let key = path.rsplit('.').next().unwrap_or(path);
     match (path, key) {
         ("fault.evict.who" | "fault.stall.who", _) => ["'node-1'", "'node-2'"],
-        (_, "who") if is_about_files(path) => ["'node-1'", "'node-2'"],
+        (_, "only") => ["['it']", "['other']"],
+        (_, "servers") => ["", "['node-1']"],
+        (_, "lock-name" | "identity") => ["", "'other'"],
+        (_, "demote" | "raise-tokens" | "full") => ["false", "true"],
+        (_, "who") if is_about_files(path) || is_about_servers(path) => ["'node-1'", "'node-2'"],
         ("workload.lock", _) => ["'a'", "'b'"],
         ("workload.locks" | "workload.takes", _) => ["", "['a', 'b']"],
         ("variant.it.workload", _) => ["", "{ hold = '7ms' }"],

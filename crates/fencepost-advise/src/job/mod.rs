@@ -6,16 +6,19 @@
 //! | `trials.rs` | the changes of one setting that a user could make |
 //! | `widening.rs` | the one of them that widens a margin, or shortens an outage |
 //! | `mixed.rs` | runs with mixed faults, which a lock has to pass before it is recommended |
+//! | `operations.rs` | the operations that break a lock, and the safe way to do each |
 //! | `guard/` | the verdict on a job file |
 
 pub mod guard;
 mod limits;
 mod mixed;
+mod operations;
 mod trials;
 mod widening;
 
 pub use limits::{ColumnLimit, GuardedHarm, LockLimits};
 pub use mixed::MixedFaults;
+pub use operations::{OperationEffect, OperationResult};
 pub use widening::{ShorterOutage, Widening};
 
 use fencepost_explore::grid::{FaultFamily, GridLock, GridTable, WorstRuns};
@@ -56,6 +59,9 @@ pub struct RowAnswer {
     pub mixed: Option<MixedFaults>,
     pub widenings: Vec<Widening>,
     pub shorter_outage: Option<ShorterOutage>,
+    /// Empty if they were not run.
+    #[serde(default)]
+    pub operations: Vec<OperationResult>,
 }
 
 /// A job whose grid is complete.
@@ -72,6 +78,7 @@ pub struct SearchedJob<'a> {
 #[derive(Clone, Copy)]
 enum Task {
     Mix,
+    Operate,
     Widen(FaultFamily),
     ShortenOutage,
 }
@@ -88,6 +95,7 @@ impl SearchedJob<'_> {
             mixed: None,
             widenings: Vec::new(),
             shorter_outage: None,
+            operations: Vec::new(),
         };
         self.rows.iter().map(answer).collect()
     }
@@ -107,6 +115,10 @@ impl SearchedJob<'_> {
                 Task::Mix => {
                     let mixed = MixedFaults::of(self.what_if, &widener.row.lock);
                     lock()[index].mixed = mixed;
+                }
+                Task::Operate => {
+                    let operations = OperationResult::of_all(self.what_if, widener.row);
+                    lock()[index].operations = operations;
                 }
                 Task::Widen(family) => {
                     let widening = widener.widening(family);
@@ -128,6 +140,8 @@ impl SearchedJob<'_> {
             return Vec::new();
         }
         let mut tasks = Vec::from_iter(answer.limits.is_safe().then_some(Task::Mix));
+        // Without a check at the data, numbers that defeat each other would do harm in every run.
+        tasks.extend((answer.contradictions.is_empty() || answer.limits.is_safe()).then_some(Task::Operate));
         if row.cure_of.is_none() && answer.contradictions.is_empty() {
             let needs_fault = |it: &&ColumnLimit| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.fault.is_some());
             tasks.extend(answer.limits.of_data().filter(needs_fault).map(|it| Task::Widen(it.faults)));

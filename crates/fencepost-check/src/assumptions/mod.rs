@@ -31,6 +31,7 @@
 //! | undisturbed expiry | periods with faults since the owner stopped; a clock step or a power cut since its acquire | `node` |
 //! | timely answers | the time of an ordinary request on this network | `outage` |
 //! | short time-outs, steady faults, clean failures | the cause that `keeps-serving` found for an outage | `outage` |
+//! | data is kept, clients share one lock | an earlier operation that breaks them, in any claim | `operation` |
 //! | majority alive | never exceeded: what a majority fails to do leaves no event | this file |
 //! | resource checks tokens | always exceeded: a lock lists this assumption only if the gate does not check | this file |
 //!
@@ -41,6 +42,7 @@
 mod clock;
 mod link;
 mod node;
+mod operation;
 mod outage;
 mod owner;
 mod relevance;
@@ -115,19 +117,11 @@ pub(crate) fn check_claims(
     tenures: &[TenureId],
     let_down: &[TenureId],
 ) -> AssumptionCheck {
-    let Some(alternatives) = state.rules().claim_at(evidence.site(), property) else {
-        return AssumptionCheck::NotClaimed;
-    };
+    let alternatives = state.rules().claim_at(evidence.site(), property);
     let scope = Scope::of(state, evidence, tenures, let_down);
-    let mut excesses = Vec::new();
-    for alternative in alternatives {
-        match scope.first_excess(alternative) {
-            None => return AssumptionCheck::Inside,
-            Some(excess) if excesses.contains(&excess) => {}
-            Some(excess) => excesses.push(excess),
-        }
-    }
-    AssumptionCheck::Outside(excesses)
+    let by_data_sheet = alternatives.map_or(AssumptionCheck::NotClaimed, |all| scope.check(all));
+    operation::excess(&scope, &by_data_sheet)
+        .map_or(by_data_sheet, |excess| AssumptionCheck::Outside(vec![excess]))
 }
 
 impl AssumptionCheck {
@@ -185,6 +179,18 @@ impl<'a> Scope<'a> {
         tenures.flat_map(|tenure| tenure.promises.iter().map(|promise| promise.node)).collect()
     }
 
+    fn check(&self, alternatives: &[Alternative]) -> AssumptionCheck {
+        let mut excesses = Vec::new();
+        for alternative in alternatives {
+            match self.first_excess(alternative) {
+                None => return AssumptionCheck::Inside,
+                Some(excess) if excesses.contains(&excess) => {}
+                Some(excess) => excesses.push(excess),
+            }
+        }
+        AssumptionCheck::Outside(excesses)
+    }
+
     fn first_excess(&self, alternative: &Alternative) -> Option<ExceededAssumption> {
         alternative.iter().find_map(|bound| {
             let (sharers, limit) = (sharers_of_reserve(bound, alternative), bound.limit);
@@ -226,7 +232,10 @@ impl<'a> Scope<'a> {
             Assumption::ShortTimeouts => outage::longest_wait(self),
             Assumption::SteadyFaults => outage::changes(self),
             Assumption::CleanFailures => outage::half_failures(self),
-            Assumption::MajorityAlive => Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody },
+            // The last two apply to every claim, whether or not it lists them.
+            Assumption::MajorityAlive | Assumption::DataIsKept | Assumption::OneLock => {
+                Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody }
+            }
             Assumption::ResourceChecksTokens => {
                 Measure { amount: Quantity::Times(1), by: ExcessCause::Resource }
             }

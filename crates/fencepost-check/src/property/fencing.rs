@@ -128,7 +128,9 @@ impl Fencing {
 /// but rare.
 fn judge_late(place: (LockId, Slot), late: RankedToken, state: &LockState, findings: &mut Findings) {
     for (id, tenure) in state.tenures() {
-        if (tenure.lock, tenure.slot) != place || id == late.tenure {
+        // A grant whose reply was under way when the store was hidden comes again as a new tenure.
+        let is_unused = state.rules().is_store_hidden && tenure.belief.since.is_none();
+        if (tenure.lock, tenure.slot) != place || id == late.tenure || is_unused {
             continue;
         }
         let Some((_, other)) = ranked(id, state) else { continue };

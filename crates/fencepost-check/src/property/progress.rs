@@ -171,7 +171,7 @@ impl Progress {
         let (since, bound) = (since.max(state.reach().drained), state.rules().bounds_in_force().hand_over);
         if state.now().since(since) > bound {
             // A real lock is not known to be free.
-            let evidence = match state.rules().is_real {
+            let evidence = match state.rules().is_real || state.rules().is_store_hidden {
                 true => Evidence::Blocked { lock, kept_for: None, since, bound },
                 false => Evidence::NoHandOver { lock, since, bound },
             };

@@ -4,6 +4,7 @@
 mod health;
 mod lock;
 mod machine;
+mod operations;
 mod owner;
 mod periods;
 mod presence;
@@ -55,6 +56,8 @@ pub struct LockState {
     health: Health,
     reach: Reach,
     pub(crate) roles: NodeRoles,
+    /// The latest one.
+    pub(crate) intervention: Option<operations::Intervention>,
 }
 
 /// The changes made by the current event.
@@ -107,6 +110,7 @@ impl LockState {
             processes: vec![ProcessState::default(); roster.processes.len()],
             machines: roster.machines.iter().map(MachineClocks::of).collect(),
             tail: None,
+            intervention: None,
             health: Health::new(&roster),
             reach: Reach::default(),
             roles: NodeRoles::of(&rules),

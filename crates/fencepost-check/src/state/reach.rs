@@ -145,7 +145,7 @@ impl Reach {
         self.leader.filter(|_| misses_leader(client)).into_iter().chain(keepers).find(is_heard)
     }
 
-    fn update(&mut self, roster: &Roster, needs: &Needs) {
+    pub fn update(&mut self, roster: &Roster, needs: &Needs) {
         self.conditions.clear();
         if self.stopped.is_empty() && self.impairments.is_empty() {
             return;

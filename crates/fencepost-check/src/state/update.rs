@@ -113,6 +113,7 @@ impl LockState {
                 self.health.disturb(at, self.rules.bounds_in_force().hand_over);
             }
             StoreEvent::Log { node, change: LogChange::Elected { .. } } => self.reach.leader = Some(*node),
+            StoreEvent::Log { change: LogChange::Reconfigured { members }, .. } => self.reconfigure(*members),
             StoreEvent::NodeUp { node, lost_rows: true } => {
                 if let Some(process) = self.processes.get_mut(node.index()) {
                     process.losses.push(at);
@@ -266,10 +267,12 @@ impl LockState {
             WorldEvent::Continued { owner, background: true } => {
                 self.owners[owner.index()].background_hangs.end(at)
             }
-            WorldEvent::Hung { .. }
-            | WorldEvent::Continued { .. }
-            | WorldEvent::Fired { .. }
-            | WorldEvent::Healed { .. } => {}
+            WorldEvent::Hung { .. } | WorldEvent::Continued { .. } | WorldEvent::Healed { .. } => {}
+            WorldEvent::Fired { ref struck, .. } => {
+                if let Some(assumption) = struck.exceeds {
+                    self.intervene(assumption, struck.processes[0]);
+                }
+            }
             WorldEvent::PowerLost { machine } => {
                 let all = self.processes.iter_mut().zip(&self.roster.processes);
                 all.filter(|(_, entry)| entry.machine == machine)

@@ -102,7 +102,7 @@ fencepost_model::named! {
         /// a random run or the search violated a property
         Broke = "broke",
         /// neither the random runs nor a search that aims the same faults broke anything
-        Held = "held",
+        Held = "no harm",
         /// the random runs broke nothing, but there was no search: `run --grid` makes one
         NoneFound = "none found",
         /// nothing broke, but the runs do not show that nothing can

@@ -1,10 +1,12 @@
 //! The numbers of a user's job, which `compare` and `verify` take in place of a file.
 
 mod locks;
+mod operations;
 mod scenarios;
 mod what_if;
 
 pub use locks::{JobRow, named_variants, with_cures};
+pub use operations::{JobOperation, OPERATIONS, Procedure};
 pub use scenarios::{HOLDER_PAUSES, JobScenario, WORK_ALONE, job_scenarios};
 pub use what_if::{Tolerated, WhatIf};
 

@@ -87,15 +87,15 @@ fn range(least: impl std::fmt::Display, most: Span) -> String {
 
 /// The times of one lock's scenarios. They follow from that lock and the job, and never from another lock.
 #[derive(Clone, Copy, PartialEq)]
-struct Times {
-    lease: Span,
+pub(super) struct Times {
+    pub lease: Span,
     /// The longest work. By default, it is 15 % of the lease, as in `four-locks`.
-    work: Span,
+    pub work: Span,
     largest_fault: Span,
     /// The time until a lock is first granted.
-    start: Span,
+    pub start: Span,
     /// The further time that servers may need for their first election, if their ticks follow the session.
-    election: Span,
+    pub election: Span,
 }
 
 /// The part of a scenario that depends on the lock.
@@ -138,7 +138,7 @@ impl Job {
     }
 
     /// The default network, stretched to the job's latency: most messages are fast, and a few take the longest time.
-    fn network(&self) -> String {
+    pub(super) fn network(&self) -> String {
         let table = |most: Span| {
             let (least, mean) = (percent(most, 5), percent(most, 10));
             format!("\n[network]\nlatency = {{ min = \"{least}\", mean = \"{mean}\", max = \"{most}\" }}\n")
@@ -148,7 +148,7 @@ impl Job {
 }
 
 impl Times {
-    fn of(job: &Job, lock: &Variant) -> Times {
+    pub fn of(job: &Job, lock: &Variant) -> Times {
         let lease = lock.lease().or(job.lease).unwrap_or(USUAL_LEASE);
         // Two and a half leases, or twice that for a lock that keeps a silent holder for longer.
         let usual = percent(lease, 250).max(LEAST_FAULT);

@@ -62,6 +62,8 @@ const fn deviations_for(kind: FaultKind) -> &'static [Deviation] {
         FaultKind::Reorder => &[Order],
         FaultKind::Message => &[Lateness, Order, Loss, Doubling],
         FaultKind::Hang => &[Hang],
+        // Operations stay as the file has them. The search varies the timing around them.
+        fencepost_model::any_operation_kind!() => &[Lateness, Order],
     }
 }
 

@@ -89,6 +89,10 @@ impl Faults {
                 }
             }
         }
+        // The steps of a procedure mean something else in another order, so they all stay where they are.
+        if faults.written.len() > 1 && faults.written.values().any(|it| it.kind.is_operation()) {
+            faults.groups.clear();
+        }
         faults
     }
 

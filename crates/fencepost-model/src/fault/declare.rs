@@ -1,15 +1,17 @@
 //! The macro behind the list of faults in `kinds.rs`.
 
 /// Declares [`Fault`](super::Fault) and [`FaultKind`](super::FaultKind). The type of each field must have
-/// the name of a variant of [`FaultParameter`](super::FaultParameter). A field's key in scenario files is its
-/// name, unless `as "key"` follows.
+/// the name of a variant of [`FaultParameter`](super::FaultParameter).
+/// `as operation` marks what operators do on purpose.
 macro_rules! faults {
     ($(
         $(#[doc = $about:literal])+
-        $Kind:ident = $word:literal $(at $who:ident)? {
-            $($(#[$meta:meta])* $field:ident: $Type:ident $(<$Of:ident>)? $(as $key:literal)?),* $(,)?
+        $Kind:ident = $word:literal $(as $operation:ident)? $(at $who:ident: $target:ident)? {
+            $($(#[$meta:meta])* $field:ident: $Type:ident $(<$Of:ident>)? = $spec:expr),* $(,)?
         }
-        $($fact:ident: $value:expr),+;
+        noun: $noun:literal, summary: $summary:literal, harms: $harms:literal, cure: $cure:literal,
+        example: $example:literal, hits: $hits:ident, ends: $ends:ident, impact: $impact:ident
+        $(, $fact:ident: $value:expr)*;
     )+) => {
         /// A kind of fault, with its parameters.
         ///
@@ -27,9 +29,33 @@ macro_rules! faults {
             pub enum FaultKind { $($(#[doc = $about])+ $Kind = $word,)+ }
         }
 
+        operation_patterns! { $($($operation $Kind)?)+ }
+
         impl FaultKind {
             pub const fn facts(self) -> FaultFacts {
-                match self { $(FaultKind::$Kind => FaultFacts { $($fact: $value),+ },)+ }
+                match self {
+                    $(FaultKind::$Kind => FaultFacts {
+                        noun: $noun, summary: $summary, harms: $harms, cure: $cure, example: $example,
+                        $($fact: $value,)*
+                        ..FaultFacts::of($hits, $ends, $impact)
+                    },)+
+                }
+            }
+
+            /// The target and all other parameters, in the order of [`Fault::parameters_mut`].
+            #[doc(hidden)]
+            pub const fn parameters(self) -> &'static [(ParameterType, ParameterSpec)] {
+                match self {
+                    $(FaultKind::$Kind => const {
+                        &[$((ParameterType::Who, $target),)? $((ParameterType::$Type, $spec),)*]
+                    },)+
+                }
+            }
+
+            /// The fault's table as messages name it.
+            #[doc(hidden)]
+            pub const fn table_name(self) -> &'static str {
+                match self { $(FaultKind::$Kind => concat!($word, " = { … }"),)+ }
             }
 
             /// A fault of this kind whose parameters have yet to be filled in.
@@ -62,7 +88,7 @@ macro_rules! faults {
                 match self {
                     $(Fault::$Kind { $($who,)? $($field,)* } => vec![
                         $(("who", FaultParameter::Who($who)),)?
-                        $((key!($field $($key)?), FaultParameter::$Type($field)),)*
+                        $(($spec.key, FaultParameter::$Type($field)),)*
                     ],)+
                 }
             }
@@ -72,7 +98,7 @@ macro_rules! faults {
                 match self {
                     $(Fault::$Kind { $($who,)? $($field,)* } => Fault::$Kind {
                         $($who: from.target($who),)?
-                        $($field: draw!($Type, from, key!($field $($key)?), $field),)*
+                        $($field: draw!($Type, from, $spec.key, $field),)*
                     },)+
                 }
             }
@@ -80,12 +106,29 @@ macro_rules! faults {
     };
 }
 
-macro_rules! key {
-    ($field:ident) => {
-        stringify!($field)
-    };
-    ($field:ident $key:literal) => {
-        $key
+/// Declares the patterns that let a `match` treat all operations alike, and still be exhaustive.
+macro_rules! operation_patterns {
+    ($(operation $Kind:ident)+) => {
+        /// A pattern for the [`FaultKind`] of any operation.
+        #[doc(hidden)]
+        #[macro_export]
+        macro_rules! any_operation_kind {
+            () => { $($crate::FaultKind::$Kind)|+ };
+        }
+
+        /// A pattern for any [`Fault`] that is an operation.
+        #[doc(hidden)]
+        #[macro_export]
+        macro_rules! any_operation {
+            () => { $($crate::Fault::$Kind { .. })|+ };
+        }
+
+        impl FaultKind {
+            /// Whether operators do this on purpose.
+            pub const fn is_operation(self) -> bool {
+                matches!(self, $(FaultKind::$Kind)|+)
+            }
+        }
     };
 }
 

@@ -1,5 +1,7 @@
 //! The facts that every kind of fault declares, so that other code needs no list of kinds.
 
+use crate::Assumption;
+
 /// Everything that parsers, searches and reports have to know about a kind of fault.
 #[derive(Clone, Copy)]
 pub struct FaultFacts {
@@ -11,6 +13,40 @@ pub struct FaultFacts {
     /// The key of the parameter that makes the fault worse as it grows; `None` if there is none.
     pub size: Option<&'static str>,
     pub shown_as: ShownAs,
+    /// The fault in a few words, for lists of keys.
+    pub summary: &'static str,
+    /// The locks and programs that suffer from it.
+    pub harms: &'static str,
+    pub cure: &'static str,
+    /// A command that shows it.
+    pub example: &'static str,
+    /// The kind of lock on which the fault has an effect; `None` if it has one on any lock with its target.
+    pub needs: Option<&'static str>,
+    /// The assumption of every lock that this fault breaks.
+    pub exceeds: Option<Assumption>,
+    /// The fault's sentence in a story, in which `{who}` stands for the target.
+    pub story: Option<&'static str>,
+}
+
+impl FaultFacts {
+    /// Facts without words, and with defaults for all that a fault need not state.
+    pub(super) const fn of(hits: FaultScope, ends: FaultEnd, impact: FaultImpact) -> FaultFacts {
+        FaultFacts {
+            noun: "",
+            summary: "",
+            harms: "",
+            cure: "",
+            example: "",
+            hits,
+            ends,
+            impact,
+            size: None,
+            shown_as: ShownAs::Text,
+            needs: None,
+            exceeds: None,
+            story: None,
+        }
+    }
 }
 
 /// The targets that a scenario file may give to a kind of fault.
@@ -80,4 +116,6 @@ pub enum ShownAs {
     Text,
     /// A line of text and, in pictures, a hatched band for disturbed links or disks.
     Band,
+    /// A line of text, and the events that it causes.
+    TextAndEvents,
 }

@@ -5,11 +5,13 @@ mod declare;
 mod facts;
 mod kinds;
 mod parameter;
+mod spec;
 mod struck;
 
 pub use facts::{FaultEnd, FaultFacts, FaultImpact, FaultScope, ShownAs};
 pub use kinds::{Fault, FaultKind};
 pub use parameter::{DrawParameters, FaultParameter};
+pub use spec::{ParameterSpec, ParameterType};
 pub use struck::{Impairment, Struck};
 
 use crate::Span;

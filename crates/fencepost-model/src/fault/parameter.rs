@@ -2,7 +2,7 @@
 //! these types once, and so works for every kind of fault.
 
 use super::{Direction, Fault, PacketFault, Split, Target};
-use crate::Span;
+use crate::{SettingValue, Span};
 
 pub(super) type OptionalTime<Time> = Option<Time>;
 pub(super) type Ppm = i32;
@@ -11,6 +11,9 @@ pub(super) type Flag = bool;
 pub(super) type MessageKind = String;
 pub(super) type Nth = u32;
 pub(super) type ClientName = Option<String>;
+pub(super) type Name = Option<String>;
+pub(super) type Machines = Vec<String>;
+pub(super) type Overrides = Vec<(String, SettingValue)>;
 
 /// A mutable reference to one parameter of a fault.
 pub enum FaultParameter<'a, Who = Target, Time = Span, Offset = i64> {
@@ -33,6 +36,12 @@ pub enum FaultParameter<'a, Who = Target, Time = Span, Offset = i64> {
     /// The name of a client; `None` for any.
     ClientName(&'a mut ClientName),
     PacketFault(&'a mut PacketFault<Time>),
+    /// A name that the user chooses; `None` for the default.
+    Name(&'a mut Name),
+    /// The names of servers; empty for all.
+    Machines(&'a mut Machines),
+    /// Settings that replace those of the variant.
+    Overrides(&'a mut Overrides),
 }
 
 /// Draws concrete values for the random parameters of a fault. `key` names the parameter in the scenario
@@ -60,6 +69,7 @@ impl<'a> FaultParameter<'a> {
         match self {
             Self::Who(who) | Self::Split(Split::Between(who)) => who.names_mut(),
             Self::ClientName(Some(name)) => vec![name],
+            Self::Machines(names) => names.iter_mut().collect(),
             _ => Vec::new(),
         }
     }

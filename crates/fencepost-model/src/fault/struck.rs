@@ -1,6 +1,6 @@
 //! The machines that a fault hit in one run, after words such as `leader` were resolved.
 
-use crate::{ProcessId, Span};
+use crate::{Assumption, ProcessId, Span};
 
 /// The processes that a fault hit, and what it does to their communication.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -13,6 +13,8 @@ pub struct Struck {
     pub impairment: Impairment,
     /// The longest time for which a message or a sync that the fault has slowed down can outlast it.
     pub lingers: Span,
+    /// The assumption that the fault has broken for the rest of the run, unless the lock says that it tolerates this.
+    pub exceeds: Option<Assumption>,
 }
 
 /// The way in which a fault keeps running processes from doing their part, until it is healed.
@@ -33,7 +35,7 @@ pub enum Impairment {
 impl Struck {
     pub fn new(processes: Vec<ProcessId>, others: Option<Vec<ProcessId>>, impairment: Impairment) -> Struck {
         debug_assert!(processes.is_sorted() && others.iter().all(|others| others.is_sorted()));
-        Struck { processes, others, impairment, lingers: Span::ZERO }
+        Struck { processes, others, impairment, lingers: Span::ZERO, exceeds: None }
     }
 
     pub fn hits(&self, process: ProcessId) -> bool {

@@ -143,8 +143,10 @@ fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFinding> {
     }));
     let unseen = row.sights.iter().filter(|(_, opinion)| *opinion == ConditionResult::NeverSeen);
     all.extend(unseen.map(|(sight, _)| {
-        let text =
-            format!("none of {} saw it, so what held may have held for want of it", counted(row.runs, "run"));
+        let text = format!(
+            "none of {} saw it, so a property may have passed only because it did not happen",
+            counted(row.runs, "run")
+        );
         finding(row, sight, RowStatus::Unclear, format!("no run saw {sight}"), text, None)
     }));
     all.extend(row.head.unused.iter().map(|unused| {

@@ -73,7 +73,7 @@ fn of_table(table: &GridTable, width: usize) -> String {
     }
     if !controls.is_empty() {
         let ids = list(controls.iter().map(|index| &table.columns[*index].scenario.id));
-        text += &wrapped("", "  ", &format!("Every lock held in {ids}."), TEXT);
+        text += &wrapped("", "  ", &format!("No lock came to harm in {ids}."), TEXT);
     }
     text
 }

@@ -9,7 +9,7 @@ use fencepost_explore::grid::{
 /// Marks a harm that only the search found.
 const SEARCH_MARK: &str = "*";
 /// The word for *held* if the lock does not even try to exclude others.
-const DATA_HELD: &str = "data held";
+const DATA_SAFE: &str = "data safe";
 const REST_UNCLEAR: &str = "rest unclear";
 
 /// The tone of a word, which outputs show as a colour.
@@ -31,7 +31,7 @@ pub(crate) fn cell(cell: Option<&Cell>) -> Vec<(String, Tone)> {
             let rest = hides_doubt(cell).then(|| word(REST_UNCLEAR, Tone::Neutral));
             cell.failures.iter().map(failure).chain(rest).collect()
         }
-        CellVerdict::Held if cell.not_offered.contains(&Harm::Exclusion) => vec![word(DATA_HELD, Tone::Good)],
+        CellVerdict::Held if cell.not_offered.contains(&Harm::Exclusion) => vec![word(DATA_SAFE, Tone::Good)],
         CellVerdict::Held => vec![word(CellVerdict::Held.word(), Tone::Good)],
         other => vec![word(other.word(), Tone::Neutral)],
     }
@@ -76,7 +76,7 @@ pub(crate) fn legend(tables: &[&GridTable]) -> Vec<(String, String)> {
     for (_, word, meaning) in CellVerdict::ALL {
         add(is_used(word), word, meaning);
     }
-    add(is_used(DATA_HELD), DATA_HELD, "no data was damaged; the lock does not offer exclusion");
+    add(is_used(DATA_SAFE), DATA_SAFE, "no data was damaged; the lock does not offer exclusion");
     for (word, meaning) in margin::LEGEND {
         add(cells().filter_map(margin::short).any(|text| text.starts_with(word)), word, meaning);
     }

@@ -358,15 +358,15 @@ fn what_got_worse_is_told() {
     let held = properties.find(breaks).expect("something breaks");
     (held.broken, held.first) = (0, None);
     held.standings.clear();
-    assert!(page(&now, Some(&baseline)).contains("worse: held before, broke now"));
+    assert!(page(&now, Some(&baseline)).contains("worse: passed before, broke now"));
     let text = summary(&now, Some(&baseline));
     assert!(text.contains("Against the baseline: 1 change, 1 for the worse."), "{text}");
     let better = page(&baseline, Some(&now));
-    assert!(better.contains("held now") && !better.contains("worse: "));
+    assert!(better.contains("passed now") && !better.contains("worse: "));
     baseline.rows.iter_mut().for_each(|row| row.head.seeds = Seeds::first(1));
     let text = summary(&now, Some(&baseline));
     assert!(text.contains("0 for the worse"), "the older run did not try the seed that breaks: {text}");
-    assert!(!page(&baseline, Some(&now)).contains("held now"), "the seed that broke it was not run again");
+    assert!(!page(&baseline, Some(&now)).contains("passed now"), "the seed that broke it was not run again");
 }
 
 /// The section on planted defects appears only if there are results, and says which defects were missed and

@@ -33,7 +33,12 @@ pub(super) fn fault_events<'a>(run: &RecordedRun<'a>, violated: Instant) -> Vec<
             return Some(FaultEvent { event, role: role(*fault), process: None });
         }
         let process = subject(run, world)?;
-        let acts = |fault: FaultId| run.faults[fault.index()].what.facts().shown_as == ShownAs::Events;
+        let acts = |fault: FaultId| {
+            matches!(
+                run.faults[fault.index()].what.facts().shown_as,
+                ShownAs::Events | ShownAs::TextAndEvents
+            )
+        };
         let (_, fault, _) =
             until(event.at).find(|(_, fault, struck)| acts(*fault) && struck.hits(process))?;
         Some(FaultEvent { event, role: role(*fault), process: Some(process) })

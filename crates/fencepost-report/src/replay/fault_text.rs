@@ -85,6 +85,7 @@ pub(crate) fn what(fault: &Fault) -> String {
         *part += &match parameter {
             P::OptionalTime(None) if key == "slower" => ", stuck".to_owned(),
             P::OptionalTime(None) | P::Flag(false) | P::Direction(Direction::Both) => continue,
+            P::Time(&mut Span::ZERO) if key == "restart-after" => continue,
             P::Who(who) => format!(" {who}"),
             P::Time(time) | P::OptionalTime(Some(time)) => {
                 format!("{} {}", phrase(fault, key), seconds(*time))
@@ -98,6 +99,9 @@ pub(crate) fn what(fault: &Fault) -> String {
             P::Split(Split::Between(peer)) if fault.target() == Some(peer) => " from each other".to_owned(),
             P::Split(Split::Between(peer)) => format!(" from {peer}"),
             P::Split(Split::Shaped(shape)) => format!(" in the shape {}", shape.word()),
+            other @ (P::Name(_) | P::Machines(_) | P::Overrides(_)) => {
+                option(key, other).map(|it| format!(", {it}")).unwrap_or_default()
+            }
             P::MessageKind(_) | P::Nth(_) | P::ClientName(_) | P::PacketFault(_) => continue,
         };
     }
@@ -115,6 +119,13 @@ pub(super) fn sentence(fault: &Fault, struck: &Struck, roster: &Roster) -> Strin
         (Some(target), []) => target.to_string(),
         (_, all) => some_of(all.iter().map(|process| roster.process(*process))),
     };
+    if let Some(story) = fault.facts().story {
+        let options = Vec::from_iter(
+            fault.clone().parameters_mut().into_iter().filter_map(|(key, it)| option(key, it)),
+        );
+        let story = story.replace("{who}", &who);
+        return if options.is_empty() { story } else { format!("{story} ({})", options.join(", ")) };
+    }
     let lasting = |hold: Span| format!("for {}", seconds(hold));
     let way = |direction| match direction {
         Direction::Both => "to and from",
@@ -168,6 +179,22 @@ pub(super) fn sentence(fault: &Fault, struck: &Struck, roster: &Roster) -> Strin
         }
         other => format!("a {} hit {who}", other.facts().noun),
     }
+}
+
+/// Describes a parameter of an operation; `None` if it has its default, or if other events tell of it.
+fn option(key: &str, parameter: FaultParameter<'_>) -> Option<String> {
+    let value = match parameter {
+        _ if key == "restart-after" => return None,
+        FaultParameter::Flag(is_set) => return is_set.then(|| key.to_owned()),
+        FaultParameter::Name(name) => format!("`{}`", name.as_ref()?),
+        FaultParameter::Machines(names) => names.join(" + "),
+        FaultParameter::Overrides(all) => {
+            Vec::from_iter(all.iter().map(|(name, value)| format!("{name} = {value}"))).join(", ")
+        }
+        other => seconds(*other.time()?),
+    };
+    let label = if key == "hold" { "for" } else { key };
+    (!value.is_empty()).then(|| format!("{label} {value}"))
 }
 
 /// Whether a story needs a line for the fault itself. Others are told by their events, of which a skew has none.

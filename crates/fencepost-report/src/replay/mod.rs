@@ -61,12 +61,17 @@ pub fn replay_text(replayed: &Replayed, options: &ReplayOptions) -> String {
     replay_story(replayed, options) + &next(replayed)
 }
 
-/// The text of a replay: basic facts, the diagram, an account in prose, and the verdicts.
+/// The text of a replay: basic facts, an account in prose, the worst violation, the diagram, and the other verdicts.
 pub fn replay_story(replayed: &Replayed, options: &ReplayOptions) -> String {
     let result = &replayed.result;
     let mut text = header(replayed);
     text += &fault_text::summary(&replayed.plan, &result.fault_outcomes, options.messages);
-    text + &format!("\n{}\n{}", diagram_and_account(replayed, options), verdicts::verdicts(replayed))
+    let mut violations = verdicts::violations(replayed).into_iter();
+    text += &format!("\n{}\n", account(replayed, options));
+    text.extend(violations.next());
+    text += &format!("{}\n", diagram(replayed, options));
+    text.extend(violations);
+    text + &verdicts::other_verdicts(replayed, options.messages)
 }
 
 /// The stepper of a run and its account in prose, for a page that may have many of them. A still picture for
@@ -90,10 +95,18 @@ fn commands_in_a_page(run: &recorded_run::RecordedRun<'_>) -> maud::Markup {
     maud::html! { @if !lines.is_empty() { p { (COMMANDS) ":" } pre { (lines.join("\n")) } } }
 }
 
-/// The diagram of a run and its account in prose, for the terminal.
-pub(crate) fn diagram_and_account(replayed: &Replayed, options: &ReplayOptions) -> String {
-    let mut text = format!("{}\n", lanes::lanes(&recorded_run::RecordedRun::of(replayed), options));
-    text.extend(narrative_of(replayed).iter().map(|it| wrapped("", "  ", it, options.width.min(TEXT))));
+/// The account of a run in prose and its diagram, for the terminal.
+pub(crate) fn account_and_diagram(replayed: &Replayed, options: &ReplayOptions) -> String {
+    format!("{}\n{}", account(replayed, options), diagram(replayed, options))
+}
+
+fn account(replayed: &Replayed, options: &ReplayOptions) -> String {
+    narrative_of(replayed).iter().map(|it| wrapped("", "  ", it, options.width.min(TEXT))).collect()
+}
+
+/// The lanes of a run, and the commands of a real system.
+fn diagram(replayed: &Replayed, options: &ReplayOptions) -> String {
+    let mut text = lanes::lanes(&recorded_run::RecordedRun::of(replayed), options);
     for (index, line) in commands::lines(&recorded_run::RecordedRun::of(replayed)).iter().enumerate() {
         text.extend((index == 0).then(|| format!("\n{COMMANDS}:\n")));
         let (time, rest) = line.trim_start().split_once("  ").unwrap_or_default();

@@ -4,22 +4,37 @@ use super::recorded_run::RecordedRun;
 use crate::paint::{BAD, GOOD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
+use fencepost_explore::grid::severity;
 use fencepost_model::{Assumption, Fault, Quantity, Standing, Verdict, Violation, property_name};
 use fencepost_sim::FaultOutcome;
 use fencepost_sweep::Replayed;
 
-/// Returns a paragraph for each violation, and a line for every other kind of verdict.
-pub(super) fn verdicts(replayed: &Replayed) -> String {
-    let run = RecordedRun::of(replayed);
-    let mut text: String = run.violations().map(|(property, it)| violated(replayed, property, it)).collect();
+/// A paragraph for each violation, the worst first.
+pub(super) fn violations(replayed: &Replayed) -> Vec<String> {
+    let mut all = Vec::from_iter(RecordedRun::of(replayed).violations());
+    all.sort_by_key(|(property, it)| severity(property, it.standing == Standing::Inside));
+    all.into_iter().map(|(property, it)| violated(replayed, property, it)).collect()
+}
+
+/// The properties that are unclear and, if `is_verbose`, those that passed or were not judged.
+pub(super) fn other_verdicts(replayed: &Replayed, is_verbose: bool) -> String {
+    let (run, mut text) = (RecordedRun::of(replayed), String::new());
     for (property, why) in run.unclear() {
         let verb = if property.contains(',') { "are" } else { "is" };
         let line = wrapped("", "  ", &format!("{property} {verb} unclear: {why}"), TEXT - 2);
         text += &format!("{} {line}\n", paint(UNCLEAR, "?"));
     }
+    if !is_verbose {
+        let is_clean = text.is_empty() && run.violations().next().is_none();
+        return if is_clean {
+            format!("{} no property was violated in this run\n\n", paint(GOOD, "✓"))
+        } else {
+            text
+        };
+    }
     let (held, lacking) = (run.judged(&Verdict::Holds), run.judged(&Verdict::NotOffered));
     let why_lacking = format!("not {}", why_lacking(replayed));
-    let groups = [(held, "held in this run", GOOD, "✓"), (lacking, &why_lacking, MUTED, "-")];
+    let groups = [(held, "passed in this run", GOOD, "✓"), (lacking, &why_lacking, MUTED, "-")];
     for (names, label, style, mark) in groups {
         if !names.is_empty() {
             let line = wrapped("", "  ", &format!("{label}: {names}"), TEXT - 2);
@@ -35,6 +50,9 @@ pub(super) fn why_lacking(replayed: &Replayed) -> &'static str {
     match variant.map(|variant| variant.descriptor) {
         Some(lock) if lock.is_real() => "observed in real servers, or not offered",
         Some(lock) if lock.is_service() => "seen by clients, or not offered",
+        _ if replayed.plan.faults.iter().any(|it| it.what.facts().exceeds.is_some()) => {
+            "seen by clients after the operation, or not offered"
+        }
         _ => "offered by this lock",
     }
 }

@@ -47,6 +47,9 @@ pub(crate) fn log_change(change: LogChange, roster: &Roster) -> String {
         }
         LogChange::Stored { last } => format!("has a log up to entry {last}"),
         LogChange::Snapshotted => "saves a snapshot".to_owned(),
+        LogChange::Reconfigured { members } => {
+            format!("takes part in a change of the cluster, whose size is now {members}")
+        }
         LogChange::Damaged => "has a damaged or empty disk".to_owned(),
     }
 }

@@ -23,17 +23,17 @@ pub(super) fn line(texts: Option<&ScenarioTexts>, rows: &[Row]) -> String {
     let title = texts.map_or(rows[0].scenario.as_str(), |texts| &texts.title);
     let damage = worst_of(rows).map_or("none found", |damage| damage.words);
     let blank = " ".repeat(TITLE_WIDTH + DAMAGE_WIDTH);
-    let first = if title.chars().count() < TITLE_WIDTH {
-        format!("{title:<TITLE_WIDTH$}{damage:<DAMAGE_WIDTH$}")
-    } else {
-        format!("{}{:TITLE_WIDTH$}{damage:<DAMAGE_WIDTH$}", wrapped("", "  ", title, TEXT), "")
+    let (above, title) = match title.chars().count() < TITLE_WIDTH {
+        true => (String::new(), title),
+        false => (wrapped("", "  ", title, TEXT), ""),
     };
+    let first = format!("{title:<TITLE_WIDTH$}{:<DAMAGE_WIDTH$}", format!("{damage} "));
     let status = rows.iter().map(|row| row.status).max().unwrap_or_default();
     let cure = texts.map_or("", |texts| &texts.cure);
     let cure = if cure.is_empty() { spared(rows) } else { cure.to_owned() };
     match status_note(status) {
-        None => wrapped(&first, &blank, &cure, TEXT),
-        Some(note) => format!("{first}{note}\n"),
+        None => above + &wrapped(&first, &blank, &cure, TEXT),
+        Some(note) => format!("{above}{first}{note}\n"),
     }
 }
 

@@ -9,6 +9,10 @@ use fencepost_model::Assumption;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_sweep::Harm;
 
+/// The operations that `verify` does not try, and that defeat any check except that of versions.
+const NEEDS: &str = ". This needs servers that keep their data, and clients that share one lock: a restore from a backup or an \
+                     empty disk can break it, as `fencepost compare` shows";
+
 /// Whether a holder has overwritten its own update, because its write arrived twice. That is not about the lock.
 fn is_own_duplicate(limit: &LimitReport) -> bool {
     limit.property == NO_LOST_UPDATE
@@ -49,6 +53,7 @@ impl LockAnswer {
             None => "no run damaged it, but no data sheet promises that".to_owned(),
             Some(assumed @ ([] | [Assumption::NoLossOrDuplicate])) => {
                 let (runs, gate) = (counted(self.coverage.runs, "run"), self.gate.meaning());
+                let needs = if self.gate.checks_versions() { "" } else { NEEDS };
                 let rest = if assumed.is_empty() {
                     ""
                 } else {
@@ -56,7 +61,7 @@ impl LockAnswer {
                 };
                 return (
                     Safety::Safe,
-                    format!("no second holder damaged your data in {runs}, because {gate}{rest}"),
+                    format!("no second holder damaged your data in {runs}, because {gate}{needs}{rest}"),
                 );
             }
             Some(assumed) => format!(

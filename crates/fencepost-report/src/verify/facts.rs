@@ -59,8 +59,8 @@ impl LockAnswer {
     /// Says when the promises count that no data sheet describes: a lead, and the conditions.
     fn assumptions(&self) -> (&'static str, String) {
         let (stated, usual) = (
-            "it is held to the promises of its file, as long as",
-            "no data sheet says when this lock excludes, so it is held to the usual promises of a lease lock, as long as",
+            "it is checked against the promises of its file, as long as",
+            "no data sheet says when this lock excludes, so it is checked against the usual promises of a lease lock, as long as",
         );
         match &self.tolerates {
             Some(faults) if faults.is_empty() => {

@@ -2,7 +2,7 @@
 
 use crate::formatting::{in_words, list};
 use crate::page::format::counted;
-use crate::replay::{ReplayOptions, StepLimits, described, diagram_and_account, story_in_a_page};
+use crate::replay::{ReplayOptions, StepLimits, account_and_diagram, described, story_in_a_page};
 use crate::{sentence, shrunk};
 use fencepost_model::property_name::{WELL_BEHAVED, is_added, plain_description};
 use fencepost_model::{CallerFlaw, Plan, Span, Verdict};
@@ -58,7 +58,7 @@ impl PromiseReport {
         }
         let has_story = !run.result.history.is_empty();
         let story =
-            if has_story { diagram_and_account(run, &ReplayOptions::default()) } else { String::new() };
+            if has_story { account_and_diagram(run, &ReplayOptions::default()) } else { String::new() };
         let scenario = broken.shrunk.as_ref().map(shrunk::regression_file).or(broken.text.clone());
         PromiseReport {
             property: (*property).to_owned(),

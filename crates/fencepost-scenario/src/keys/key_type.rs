@@ -101,6 +101,9 @@ pub enum WordKind {
     Run,
     /// The shape of a partition.
     Shape,
+    Variant,
+    /// A server by its name.
+    Server,
 }
 
 impl WordKind {
@@ -109,6 +112,8 @@ impl WordKind {
         match self {
             WordKind::Name => "a name",
             WordKind::Lock => "a lock",
+            WordKind::Variant => "a variant",
+            WordKind::Server => "a server, such as `node-1`",
             WordKind::LockList => "a list of locks",
             WordKind::Workload => "a workload",
             WordKind::Property => "a property",
@@ -136,6 +141,8 @@ impl WordKind {
     const fn plural(self) -> &'static str {
         match self {
             WordKind::Lock => "names of locks",
+            WordKind::Variant => "names of variants",
+            WordKind::Server => "names of servers",
             WordKind::Defect => "names of defects",
             WordKind::Property => "properties",
             WordKind::SometimesEvent => "situations",
@@ -175,6 +182,8 @@ impl WordKind {
             | WordKind::Process
             | WordKind::Owner
             | WordKind::Client
+            | WordKind::Variant
+            | WordKind::Server
             | WordKind::Run => return None,
         })
     }
@@ -267,6 +276,9 @@ impl KeyType {
             KeyType::Distribution { .. } => "{ min = \"1s\", max = \"4s\" }".to_owned(),
             KeyType::SignedDistribution => "\"-2s\"".to_owned(),
             KeyType::DistributionPoint => "\"2s\"".to_owned(),
+            KeyType::Word(WordKind::Target) if ["stores", "servers", "leader"].contains(&default) => {
+                format!("\"{default}\"")
+            }
             KeyType::Word(noun) => format!("\"{}\"", noun.example(vocabulary)),
             KeyType::Words(WordKind::Name) => "[\"orders\", \"stock\"]".to_owned(),
             KeyType::Words(noun) => format!("[\"{}\"]", noun.example(vocabulary)),
@@ -292,6 +304,7 @@ impl WordKind {
         match self {
             WordKind::Name => "orders",
             WordKind::Target => "holder",
+            WordKind::Server => "node-1",
             WordKind::Client | WordKind::Process => "c1",
             WordKind::Owner | WordKind::CancelTarget => "c1.1",
             WordKind::Run => "pause-past-lease@17",

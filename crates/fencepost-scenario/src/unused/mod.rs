@@ -127,7 +127,18 @@ fn of_work(scenario: &Scenario, variant: &Variant, file: Document<'_>) -> Vec<Un
         .collect()
 }
 
+/// Adds the kind of lock that a fault needs to a sentence; `None` if any lock will do.
+fn with_needs(fault: &FaultDraft, sentence: &str) -> Option<String> {
+    fault.what.facts().needs.map(|needs| format!("{sentence}; it needs {needs}"))
+}
+
 impl Scenario {
+    /// Whether the fault at this 1-based place is meant for the variant.
+    #[doc(hidden)]
+    pub fn is_fault_for(&self, place: usize, variant: &str) -> bool {
+        self.draft.faults_of(variant)[place - 1].is_for(variant)
+    }
+
     /// The faults that have to strike in some run of these variants, by their 1-based places, each with what to say if
     /// it does not. There are none unless all variants of the file run. `within = "claims"` leaves faults out on
     /// purpose, and the fix for a regression may remove the step at which its fault struck. A fault whose time may be
@@ -142,6 +153,7 @@ impl Scenario {
         let applies = is_whole && !self.within_claims && self.draft.drawn_as.is_none();
         let why = "it struck in no run of any lock, because its moment or its target never came";
         let required = |(fault, line): (&FaultDraft, usize)| {
+            let why = with_needs(fault, "it struck in no run of any lock").unwrap_or(why.to_owned());
             (fault.place, UnusedValue::not_as_given(fault.what.word(), why).at_line(line))
         };
         let is_due = |fault: &FaultDraft| !matches!(&fault.timing, Timing::At(at) | Timing::Every(at) if at.max() > self.draft.length);
@@ -164,8 +176,10 @@ impl Scenario {
             false => "it hit nothing in these runs",
         };
         let idle = faults.filter(|(fault, _)| !has_fired(fault.place));
-        let idle =
-            idle.map(|(fault, line)| UnusedValue::without_effect(fault.what.word(), why).at_line(line));
+        let idle = idle.map(|(fault, line)| {
+            let why = with_needs(fault, why).unwrap_or(why.to_owned());
+            UnusedValue::without_effect(fault.what.word(), why).at_line(line)
+        });
         let sync = self.run_key_lines.sync.filter(|_| !has_synced);
         let sync =
             sync.map(|line| UnusedValue::without_effect("sync", "no server syncs its disk").at_line(line));

@@ -75,6 +75,12 @@ impl WorldState {
 }
 
 impl SimEnv {
+    /// The servers that a `deploy` has told this client to use; `None` for all.
+    #[doc(hidden)]
+    pub fn deployed_servers(&self) -> Option<Rc<[ProcessId]>> {
+        self.shared.state.borrow().deployment_of(self.process)?.servers.read()
+    }
+
     /// Runs `act` on the simulated world on behalf of client code. Counts the call, to detect tasks that loop
     /// without ever yielding.
     #[inline(always)]
@@ -159,6 +165,12 @@ impl Env for SimEnv {
         let state = &mut *self.shared.state.borrow_mut();
         state.count_call();
         state.clients.clock.unwrap_or_else(|| self.read_clock(state, MachineClock::mono))
+    }
+
+    #[inline]
+    fn holder_id(&self) -> u64 {
+        let deployment = self.shared.state.borrow().deployment_of(self.process);
+        deployment.and_then(|it| it.identity.read()).unwrap_or_else(|| self.random())
     }
 
     #[inline(always)]

@@ -155,7 +155,11 @@ impl<A: 'static> Future for Request<A> {
             }
         };
         Poll::Ready(match exchange.answer.take() {
-            Some(answer) => Reply::Done(*answer.downcast().expect("the server answered with the wrong type")),
+            Some(answer) => match answer.downcast() {
+                Ok(answer) => Reply::Done(*answer),
+                Err(other) if other.is::<crate::exchange::WriteRefused>() => Reply::Refused,
+                Err(_) => panic!("the server answered with the wrong type"),
+            },
             None if exchange.wait.status.get() == WaitStatus::NeverSent => Reply::Refused,
             None => Reply::Unknown,
         })

@@ -5,13 +5,17 @@ use crate::network::{DatagramEffect, DatagramFault, LinkDelay, Partition};
 use crate::world::{Notification, ScheduledStep, WorldState};
 use fencepost_model::{
     Call, Disturbance, EventKind, Fault, LogChange, MachineId, OwnerId, PacketFault, ProcessId, ProcessRole,
-    Span, Struck, Target, WorldEvent,
+    Span, Struck, Target, WorldEvent, any_operation,
 };
 use std::sync::Arc;
 
 /// The time that a fault may keep a correct lock from working, measured from the fault's start.
 pub(super) fn disturbance(what: &Fault) -> Disturbance {
+    if let Fault::RefuseWrites { hold, .. } | Fault::Failover { pause_writes: Some(hold), .. } = *what {
+        return Disturbance(hold);
+    }
     Disturbance(match *what {
+        any_operation!() => Span::ZERO,
         Fault::Pause { hold, .. }
         | Fault::Suspend { hold, .. }
         | Fault::Partition { hold, .. }
@@ -67,6 +71,8 @@ impl WorldState {
                 self.cancel(fault, what, process);
                 false
             }
+            any_operation!() => self.can_operate(fault, what, process),
+            Fault::Wipe { .. } if self.faults.operations.are_models => self.can_operate(fault, what, process),
             Fault::DiskError { .. } => self.allows_file_fault(what),
             Fault::Corrupt { .. } | Fault::Wipe { .. } => {
                 self.allows_file_fault(what) && self.machines[process].alive
@@ -105,6 +111,11 @@ impl WorldState {
 
     /// Applies a fault. Returns how long it lasts; `None` if it is instantaneous or lasts until all faults end.
     pub(super) fn begin_effect(&mut self, fault: u32, what: &Fault, struck: &Arc<Struck>) -> Option<Span> {
+        if what.kind().is_operation()
+            || matches!(what, Fault::Wipe { .. }) && self.faults.operations.are_models
+        {
+            return self.begin_operation(fault, what, &struck.processes);
+        }
         let (network, who) = (&mut self.network.disturbances, struck.clone());
         let (direction, effect, hold) = match *what {
             Fault::Partition { direction, hold, .. } | Fault::Flap { direction, hold, .. } => {
@@ -192,6 +203,7 @@ impl WorldState {
             | Fault::Duplicate { .. }
             | Fault::Reorder { .. } => unreachable!("aimed at the network"),
             Fault::Skew { .. } | Fault::Message { .. } => unreachable!("placed before the run begins"),
+            any_operation!() => unreachable!("aimed at all its targets together"),
             Fault::Cancel { .. } => unreachable!("aimed at a call, not at a machine"),
         }
         None
@@ -202,6 +214,7 @@ impl WorldState {
     pub(super) fn end_effect(&mut self, fault: u32, what: &Fault, hit: &[MachineId]) -> bool {
         let processes = hit.iter().copied().map(process_on);
         match what {
+            any_operation!() => return self.faults.operations.unblock(fault),
             Fault::Pause { .. } => processes.for_each(|process| self.resume(process)),
             Fault::Hang { .. } => processes.for_each(|process| self.end_hang(fault, process)),
             Fault::Suspend { .. } => processes.for_each(|process| self.end_suspension(process)),
@@ -236,7 +249,7 @@ impl WorldState {
         true
     }
 
-    fn restart_after(&mut self, process: ProcessId, after: Option<Span>) {
+    pub(super) fn restart_after(&mut self, process: ProcessId, after: Option<Span>) {
         let incarnation = self.machines[process].incarnation;
         if let Some(after) = after {
             self.queue.push(self.now + after, ScheduledStep::Restart { process: process.0, incarnation });

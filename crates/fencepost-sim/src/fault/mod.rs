@@ -4,6 +4,8 @@
 //! | --- | --- |
 //! | `schedule.rs` | fires and ends the faults of a plan |
 //! | `target.rs` | finds the machines that a fault hits, and the sides of a partition |
+//! | `operation.rs` | what operators do to servers |
+//! | `deployment.rs` | clients with another configuration |
 //! | `trigger.rs` | faults that wait for an event |
 //! | `point.rs` | faults that wait for a decision point, a place between two actions of the code |
 //! | `message.rs` | faults that choose a message |
@@ -11,15 +13,18 @@
 //! | `hang.rs` | the fault that stops a single task |
 //! | `place.rs` | lists the places in a run where a fault could be injected |
 
+mod deployment;
 mod effect;
 mod hang;
 mod message;
+mod operation;
 mod place;
 mod point;
 mod schedule;
 mod target;
 mod trigger;
 
+pub use operation::WriteBlock;
 pub use place::{FaultPlace, FaultPlaceKind};
 pub use schedule::FaultOutcome;
 
@@ -47,6 +52,7 @@ pub(crate) struct Faults {
     /// The second kind of the message that a real program is sending, such as `release`.
     pub kind_of_command: Option<&'static str>,
     hangs: Vec<hang::Hang>,
+    pub operations: operation::Operations,
     /// The places in the run so far where a fault could be injected; `None` unless the run was asked to list
     /// them.
     places: Option<Vec<FaultPlace>>,
@@ -75,6 +81,7 @@ impl Faults {
     pub fn clear(&mut self) {
         self.states.clear();
         self.hangs.clear();
+        self.operations = operation::Operations::default();
         self.places = None;
         self.stop_waiting();
     }
@@ -91,6 +98,7 @@ impl Faults {
             messages,
             places: _,
             hangs: _,
+            operations: _,
             kind_of_command: _,
             lists_all_places: _,
         } = self;

@@ -76,7 +76,7 @@ impl WorldState {
     }
 
     fn place_fault(&mut self, index: u32, fault: &PlannedFault, passed: u32) {
-        let lacking = fault.what.lacks_target();
+        let lacking = fault.what.lacks_target() || self.cannot_deploy(&fault.what);
         let outcome = if lacking { FaultOutcome::NotOffered } else { FaultOutcome::NotFired };
         self.faults.states.push(FaultState {
             outcome,
@@ -98,6 +98,8 @@ impl WorldState {
                     self.fault_fired(index, self.names_of(&struck), struck.into());
                 }
             }
+            // The clients have not started yet, so they need no restart.
+            (Placement::At(Span::ZERO), Fault::Deploy { restart_after: Span::ZERO, .. }) => self.fire(index),
             (Placement::At(at), _) if *at < self.plan.length => {
                 self.queue.push(Instant::START + *at, ScheduledStep::Fire(index))
             }
@@ -195,6 +197,7 @@ impl WorldState {
             return self.faults.awaiting_holder.extend(matches!(what, Fault::Hang { .. }).then_some(fault));
         }
         struck.lingers = lingering(what);
+        struck.exceeds = self.intervene(what);
         let struck = Arc::new(struck);
         self.fault_fired(fault, self.names_of(&struck), struck.clone());
         self.faults.states[fault as usize].hit = struck.processes.iter().copied().map(machine_of).collect();

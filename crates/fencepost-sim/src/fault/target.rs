@@ -22,6 +22,8 @@ impl WorldState {
             Fault::Delay { .. }
             | Fault::Stall { .. }
             | Fault::DiskError { .. }
+            | Fault::RefuseWrites { .. }
+            | Fault::Failover { pause_writes: Some(_), .. }
             | Fault::Loss { .. }
             | Fault::Reorder { .. }
             | Fault::Hang { background: true, .. } => return Some(Struck::new(who, None, Impairment::Slow)),

@@ -132,6 +132,19 @@ impl Disk {
         file.version += 1;
     }
 
+    /// Removes all files. No sync may be under way.
+    #[doc(hidden)]
+    pub fn erase(&mut self) {
+        self.files.clear();
+    }
+
+    /// Puts a file there that is durable at once, as an operator does.
+    #[doc(hidden)]
+    pub fn install(&mut self, name: &'static str, content: Vec<u8>) {
+        let file = self.file(name);
+        *file = File { name, durable: content.len(), content, version: file.version + 1, previous: None };
+    }
+
     /// Starts syncing all files, and returns the sync's id.
     pub(crate) fn begin_sync(&mut self, ticket: u32) -> u32 {
         self.syncs_started += 1;

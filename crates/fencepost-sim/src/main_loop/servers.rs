@@ -6,9 +6,9 @@ use crate::machine::TimerAction;
 use crate::network::ServerInput;
 use crate::packet::{Message, Packet};
 use crate::panics::catch_finding;
-use crate::server::{Server, ServerContext};
+use crate::server::{Operation, Server, ServerContext};
 use crate::world::{Notification, ScheduledStep, WorldState};
-use fencepost_model::{DrawPurpose, Finding, MachineId, OwnerId, ProcessId, ProcessRole};
+use fencepost_model::{DrawPurpose, Fault, Finding, MachineId, OwnerId, ProcessId, ProcessRole};
 
 /// The servers of a run, indexed by process. `None` for clients and for servers that have panicked.
 pub(super) struct Servers(pub Vec<Option<Box<dyn Server>>>);
@@ -36,6 +36,7 @@ impl Servers {
             ScheduledStep::Fire(fault) => state.fire(fault),
             ScheduledStep::Heal(fault) => state.heal(fault),
             ScheduledStep::Flap(fault) => state.flap(fault),
+            ScheduledStep::RestartNext(fault) => state.restart_next(fault),
             ScheduledStep::Restart { process, incarnation } => {
                 let process = ProcessId(process);
                 let in_time = !state.in_tail || state.machines[process].role == ProcessRole::Server;
@@ -173,6 +174,7 @@ impl Servers {
             Notification::Synced(process, ticket) => {
                 self.serve(state, process, |server, world| server.synced(world, ticket));
             }
+            Notification::Operation(fault, targets) => self.operate(state, fault, &targets),
             Notification::Evict(process) => {
                 self.serve(state, process, |server, world| server.evict(world));
             }
@@ -183,6 +185,28 @@ impl Servers {
             Notification::Died(..) | Notification::Started(_) => {
                 unreachable!("the main loop handles these itself")
             }
+        }
+    }
+
+    /// Takes a backup, or tells every server of another operation.
+    fn operate(&mut self, state: &mut WorldState, fault: u32, targets: &[ProcessId]) {
+        let what = &state.plan.clone().faults[fault as usize].what;
+        let operations = &mut state.faults.operations;
+        if let Fault::Backup { .. } = what {
+            let copy = |server: &ProcessId| Some((*server, self.0[server.index()].as_ref()?.back_up()?));
+            operations.backups = targets.iter().filter_map(copy).collect();
+            return;
+        }
+        operations.count += 1;
+        let (number, backups) = (operations.count, &operations.backups.clone());
+        let mut is_taken = false;
+        for process in (0..self.0.len() as u32).map(ProcessId) {
+            let operation =
+                Operation { what, targets, is_target: targets.contains(&process), is_taken, number, backups };
+            self.serve(state, process, |server, world| is_taken |= server.operate(world, &operation));
+        }
+        if !is_taken {
+            state.operation_was_idle(fault);
         }
     }
 

@@ -93,6 +93,12 @@ impl Observer {
         }
     }
 
+    /// Stops deriving grants from the changes of the store, because an operation has made them meaningless.
+    pub fn hide_store(&mut self) {
+        self.projection = Box::new(crate::projection::NoProjection);
+        self.tenures.forget_grants();
+    }
+
     pub fn collect_triggers(&mut self, collects: bool) {
         self.collects_triggers = collects;
     }

@@ -126,6 +126,14 @@ impl Tenures {
         timers.clear();
     }
 
+    /// Keeps only what the owners know. An acquire that succeeds from now on begins a new tenure.
+    pub fn forget_grants(&mut self) {
+        self.tenures.iter_mut().for_each(|tenure| tenure.promises = Promises::default());
+        for attempts in &mut self.attempts {
+            attempts.known.retain(|(_, tenure)| self.believed.contains(tenure));
+        }
+    }
+
     /// The recent tenures that this operation's acquire created, newest first.
     fn tenures_of(&self, tag: OpTag) -> impl Iterator<Item = TenureId> + '_ {
         self.attempts[tag.owner.index()].tenures_of(tag)

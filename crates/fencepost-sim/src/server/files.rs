@@ -2,7 +2,7 @@
 
 use super::ServerContext;
 use crate::world::ScheduledStep;
-use fencepost_model::{FaultKind, Span, TraceEvent};
+use fencepost_model::{FaultKind, ProcessRole, Span, TraceEvent};
 
 /// A program that stops within this time of a disk error is taken to stop because of it.
 const TIME_TO_STOP: Span = Span::from_millis(5_000);
@@ -34,6 +34,17 @@ impl ServerContext<'_> {
             self.state
                 .queue
                 .push(now + RESTART_AFTER, ScheduledStep::Restart { process: process.0, incarnation });
+        }
+        is_excused
+    }
+
+    /// Leaves a server down that has stopped by itself after a loss of data which it does not claim to survive.
+    /// Returns whether that is the case.
+    pub fn stay_down_after_data_loss(&mut self) -> bool {
+        let is_excused = self.has_lost_data() && self.state.machines[self.me()].role == ProcessRole::Server;
+        if is_excused && self.is_alive() {
+            self.report_file(|| "refused to go on after a disk was emptied".to_owned());
+            self.state.kill(self.me());
         }
         is_excused
     }

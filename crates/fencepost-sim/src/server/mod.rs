@@ -2,9 +2,11 @@
 
 mod files;
 mod kernel;
+mod operation;
 mod resource;
 
 pub use kernel::Pid;
+pub use operation::Operation;
 
 pub(crate) use resource::ResourceServer;
 
@@ -13,8 +15,11 @@ use crate::exchange::{ReplyTo, Requester};
 use crate::machine::{DeathCause, Disk, TimerAction, machine_of};
 use crate::network::{Body, Datagram, LinkId};
 use crate::world::WorldState;
-use fencepost_model::{EventKind, Instant, LogChange, Mono, ProcessId, RowChange, Span, StoreEvent, Wall};
+use fencepost_model::{
+    EventKind, FaultKind, Instant, LogChange, Mono, ProcessId, RowChange, Span, StoreEvent, Wall,
+};
 use std::any::Any;
+use std::rc::Rc;
 use std::sync::Arc;
 
 /// Whether a server starts for the first time.
@@ -65,6 +70,25 @@ pub trait Server {
     /// Called when the machine is short of memory. The server evicts something if its settings
     /// allow that.
     fn evict(&mut self, _world: &mut ServerContext<'_>) {}
+
+    /// Whether a fault that only some stores feel can have an effect on this server.
+    #[doc(hidden)]
+    fn offers(&self, kind: FaultKind) -> bool {
+        kind == FaultKind::Evict
+    }
+
+    /// A copy of the server's data, for a later restore.
+    #[doc(hidden)]
+    fn back_up(&self) -> Option<Rc<dyn Any>> {
+        None
+    }
+
+    /// Called for each operation, even while the server is down. If the operation takes the data of its targets away,
+    /// they have just died, and their disks are empty. Returns whether this server has acted on it.
+    #[doc(hidden)]
+    fn operate(&mut self, _world: &mut ServerContext<'_>, _operation: &Operation<'_>) -> bool {
+        false
+    }
 
     /// Called when the process has died. The server forgets everything that was only in memory, and
     /// reports the loss with [`ServerContext::report_row`]. The disk is already as the next start will

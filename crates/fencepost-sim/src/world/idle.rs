@@ -118,6 +118,7 @@ impl WorldState {
             ScheduledStep::Fire(_)
             | ScheduledStep::Heal(_)
             | ScheduledStep::Flap(_)
+            | ScheduledStep::RestartNext(_)
             | ScheduledStep::Restart { .. } => true,
             ScheduledStep::Deliver(message) => at.since(message.sent) > self.idle.call_time,
             // A datagram that is this far from its arrival was delayed by a fault.

@@ -23,6 +23,8 @@ pub(crate) enum ScheduledStep {
     Heal(u32),
     /// A flapping partition begins its next turn.
     Flap(u32),
+    /// A rolling restart goes on to its next process.
+    RestartNext(u32),
     /// A killed process starts again, unless it has already been started.
     Restart {
         process: u32,

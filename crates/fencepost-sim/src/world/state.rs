@@ -33,6 +33,8 @@ pub(crate) enum Notification {
     /// A disk sync has completed. Holds the id that the server gave it.
     Synced(ProcessId, u32),
     Evict(ProcessId),
+    /// The fault with this index is an operation on these servers.
+    Operation(u32, Box<[ProcessId]>),
     /// A message from the kernel of the process's own machine.
     Local(Message),
 }

@@ -144,7 +144,9 @@ impl Row {
         let parts = parts.chain(RowStatus::of_unused(&variant.unused));
         let mut unused = variant.unused.clone();
         if tally.runs > 0 {
-            unused.extend(scenario.unused_in_runs(&|place| tally.fired.contains(&place), tally.syncs > 0));
+            let is_used =
+                |place| tally.fired.contains(&place) || !scenario.is_fault_for(place, &variant.name);
+            unused.extend(scenario.unused_in_runs(&is_used, tally.syncs > 0));
         }
         Row {
             scenario: scenario.id.clone(),

@@ -245,7 +245,8 @@ impl Turn<'_, '_> {
                 }
                 Output::Sync => self.world.sync(0),
                 Output::DiskError(what) => self.world.report_disk_error(|| what),
-                Output::Ended(_) if self.world.restart_after_disk_error() => {}
+                Output::Ended(_)
+                    if self.world.restart_after_disk_error() || self.world.stay_down_after_data_loss() => {}
                 Output::Ended(stop) | Output::Stopped(stop) => return Err(stop),
                 Output::Prepared => unreachable!("folders are prepared before the run"),
             }

@@ -102,6 +102,8 @@ impl<'a> Incident<'a> {
         let Frame { dice, subject, kind: world, has_datagrams, is_tame, .. } = self.frame;
         let weight = |kind| match kind {
             _ if *is_tame && !subject.is_tolerated(kind) => 0,
+            // Those that a lock claims to survive have worlds of their own.
+            fencepost_model::any_operation_kind!() => 0,
             // Services meet these in the worlds that aim at their protocol.
             DiskError | Corrupt | Wipe => {
                 usize::from(subject.tolerates.as_ref().is_some_and(|all| all.contains(&kind)))
@@ -181,6 +183,7 @@ impl<'a> Incident<'a> {
         let rate = || dice.pick(&[100_000, 500_000, 1_000_000]);
         let offset = SignedDistribution::constant(sign * self.size.0 as i64);
         match kind {
+            fencepost_model::any_operation_kind!() => unreachable!("no incident has an operation"),
             Message => self.message(),
             Restart => Fault::Restart { who },
             Evict => Fault::Evict { who },

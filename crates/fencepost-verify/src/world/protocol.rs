@@ -1,5 +1,7 @@
 //! The worlds that aim at a protocol. Most of their faults hit servers at their own steps, and last about one election.
 
+mod maintenance;
+
 use super::dice::{Dice, percent, range};
 use super::faults::DIRECTIONS;
 use super::frame::ordinary_latency;
@@ -29,6 +31,11 @@ struct Stage<'a> {
     length: Span,
 }
 
+/// Whether an operator changes the members or the leader in this world. Only the models on Raft claim to survive that.
+pub(super) fn has_maintenance(subject: &Subject, world: u64) -> bool {
+    subject.changes_members && world / WORLDS_PER_BATCH % 16 == 5
+}
+
 pub(super) fn draw(
     subject: &Subject,
     rehearsal: &Rehearsal,
@@ -47,6 +54,10 @@ pub(super) fn draw(
     let stage = Stage { subject, rehearsal, dice, lease, election, latency, length };
     let (dice, plain) = (&stage.dice, workload::plain(subject, vocabulary));
     let (workload, mut faults) = if holds_long { stage.long_hold(plain) } else { stage.churn(plain) };
+    if has_maintenance(subject, number) {
+        faults.truncate(dice.pick(&[0, 1, 3, faults.len()]));
+        faults.extend(stage.maintenance());
+    }
     faults.extend(stage.damage());
     faults.extend(stage.client_faults());
     // Only a restart shows what the disks have.

@@ -34,6 +34,7 @@ const CLASSICS: &str = "classics";
 /// this summary instead of the suite's scenarios.
 const OTHERS: &[(&str, &str)] = &[
     ("four-locks", "Redis, Redlock, quorum and Raft locks under four faults, for `--grid`"),
+    ("operations", "restores, failovers, changes of members and deployments, each beside its safe procedure"),
     ("variations", "the same failures with other locks, and near misses"),
     ("patterns", "semaphores, leaders, queues and more, each beside its cure"),
     ("zoo", "bugs of real lock libraries, each beside its cure"),

@@ -33,7 +33,17 @@ impl SimFailoverKeyValue {
         monitors: Rc<[ProcessId]>,
         copies: Option<RequiredCopies>,
     ) -> SimFailoverKeyValue {
-        let group = SimGroup { env: env.clone(), monitors, commands_sent: Cell::new(0) };
+        SimFailoverKeyValue::at(None, env, monitors, copies)
+    }
+
+    /// Like `new`, but a client with a `fixed` address asks no monitor.
+    pub(crate) fn at(
+        fixed: Option<ProcessId>,
+        env: SimEnv,
+        monitors: Rc<[ProcessId]>,
+        copies: Option<RequiredCopies>,
+    ) -> SimFailoverKeyValue {
+        let group = SimGroup { env: env.clone(), monitors, fixed, commands_sent: Cell::new(0) };
         SimFailoverKeyValue(FailoverClient::new(env, group, copies))
     }
 }
@@ -41,6 +51,8 @@ impl SimFailoverKeyValue {
 struct SimGroup {
     env: SimEnv,
     monitors: Rc<[ProcessId]>,
+    /// The address that the client is configured with; `None` if it asks the monitors.
+    fixed: Option<ProcessId>,
     commands_sent: Cell<u64>,
 }
 
@@ -52,6 +64,9 @@ impl FailoverGroup for SimGroup {
     }
 
     async fn locate(&self, monitor: usize, deadline: Mono) -> Option<ProcessId> {
+        if let Some(server) = self.fixed {
+            return Some(server);
+        }
         let reported: Reply<Option<ProcessId>> =
             self.env.request(self.monitors[monitor], LOOKUP, WhoIsPrimary, deadline).await;
         reported.done().flatten()

@@ -6,8 +6,8 @@ use super::FailoverMessage;
 use super::discovery::WhoIsPrimary;
 use super::nodes::Nodes;
 use crate::stores::kv::server::arm;
-use fencepost_model::{Mono, ProcessId, Span};
-use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
+use fencepost_model::{FaultKind, Mono, ProcessId, Span};
+use fencepost_sim::{DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 
 /// The shortest time between two checks of the servers.
@@ -44,6 +44,8 @@ enum Step {
     Watching,
     /// The primary is dead. A replica is promoted at this time.
     Promoting(Mono),
+    /// An operator has asked for a failover. A replica is promoted at this time.
+    Planned(Mono),
     /// Waiting for this server to confirm its promotion.
     Waiting(ProcessId),
     /// This server has been promoted. Clients are directed to it once the given time is reached.
@@ -70,7 +72,7 @@ impl FailoverManager {
     /// The server that all others should replicate from; `None` while a new primary is being promoted.
     fn designated_primary(&self) -> Option<ProcessId> {
         match self.step {
-            Step::Watching | Step::Promoting(_) => Some(self.primary),
+            Step::Watching | Step::Promoting(_) | Step::Planned(_) => Some(self.primary),
             Step::Waiting(_) => None,
             Step::Redirecting(to, _) => Some(to),
         }
@@ -87,7 +89,7 @@ impl FailoverManager {
             Step::Promoting(_) if !self.nodes.get(self.primary).is_silent(now, self.times.detect) => {
                 self.step = Step::Watching;
             }
-            Step::Promoting(at) if now >= at => {
+            Step::Promoting(at) | Step::Planned(at) if now >= at => {
                 let best = self.nodes.best_replica(self.primary, now, self.times.detect);
                 if let Some(best) = best {
                     self.epoch += 1;
@@ -98,7 +100,7 @@ impl FailoverManager {
                     world.sync(0);
                 }
             }
-            Step::Promoting(_) => {}
+            Step::Promoting(_) | Step::Planned(_) => {}
             Step::Waiting(chosen) if self.nodes.get(chosen).says_primary() => {
                 self.step = Step::Redirecting(chosen, now + self.times.redirect);
             }
@@ -155,6 +157,19 @@ impl Server for FailoverManager {
         {
             self.nodes.answered(from, report, world.mono());
         }
+    }
+
+    fn offers(&self, kind: FaultKind) -> bool {
+        kind == FaultKind::Wipe
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        let begins =
+            operation.fails_over(self.primary) && self.step == Step::Watching && world.is_in_service();
+        if begins {
+            self.step = Step::Planned(world.mono() + operation.time_to_catch_up());
+        }
+        begins || operation.is_target
     }
 
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {

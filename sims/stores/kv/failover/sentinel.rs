@@ -8,8 +8,8 @@ use super::discovery::WhoIsPrimary;
 use super::election::{ElectionState, leader};
 use super::nodes::Nodes;
 use crate::stores::kv::server::arm;
-use fencepost_model::{Mono, ProcessId, Span};
-use fencepost_sim::{DeathCause, ReplyTo, Server, ServerContext, StartKind};
+use fencepost_model::{Fault, FaultKind, Mono, ProcessId, Span};
+use fencepost_sim::{DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::cmp::Ordering;
 
@@ -58,6 +58,10 @@ pub struct Sentinel {
     others: Vec<Peer>,
     election: ElectionState,
     failover: Option<Failover>,
+    /// The epoch of the last failover that an operator has asked for (`SENTINEL FAILOVER`). It needs no votes.
+    planned_in: Option<u64>,
+    /// Whether the operator demotes the old primary in that failover.
+    demotes: bool,
     /// Earliest time of the next failover. It is postponed when this sentinel tries one or votes for another
     /// sentinel.
     not_before: Mono,
@@ -108,6 +112,8 @@ impl Sentinel {
             others: others.iter().map(other).collect(),
             election: ElectionState::new(servers[0]),
             failover: None,
+            planned_in: None,
+            demotes: false,
             not_before: Mono(0),
             checked_at: Mono(0),
             tilted_until: Mono(0),
@@ -210,7 +216,10 @@ impl Sentinel {
                 self.nodes.ping(world);
             }
             Step::Reconfigure(to) => {
-                for node in self.nodes.others(to) {
+                // Only replicas are told now. A healthy old primary goes on until `correct_roles` notices it.
+                let untold =
+                    (self.planned_in == Some(epoch) && !self.demotes).then_some(self.election.primary);
+                for node in self.nodes.others(to).filter(|node| Some(node.id) != untold) {
                     world.send(node.id, "replicaof", FailoverMessage::ReplicaOf(Some(to), epoch));
                 }
                 self.failover = None;
@@ -229,7 +238,7 @@ impl Sentinel {
         }
         let votes = self.others.iter().map(|other| other.vote).chain([self.election.vote]);
         let elected = leader(votes, epoch, self.others.len() + 1, self.settings.quorum);
-        if elected != Some(me) {
+        if elected != Some(me) && self.planned_in != Some(epoch) {
             if now > began + ELECTION.min(self.settings.failover_timeout) {
                 self.failover = None;
             }
@@ -377,6 +386,24 @@ impl Server for Sentinel {
                 world.send(to, "opinion", reply);
             }
         }
+    }
+
+    fn offers(&self, kind: FaultKind) -> bool {
+        kind == FaultKind::Wipe
+    }
+
+    fn operate(&mut self, world: &mut ServerContext<'_>, operation: &Operation<'_>) -> bool {
+        let begins =
+            operation.fails_over(self.election.primary) && self.failover.is_none() && world.is_in_service();
+        if begins {
+            self.election.epoch += 1;
+            self.planned_in = Some(self.election.epoch);
+            self.demotes = matches!(operation.what, Fault::Failover { demote: true, .. });
+            let began = world.mono() + operation.time_to_catch_up();
+            self.failover = Some(Failover { epoch: self.election.epoch, began, step: Step::Elect });
+            self.persist(world);
+        }
+        begins || operation.is_target
     }
 
     fn died(&mut self, _world: &mut ServerContext<'_>, _death: DeathCause) {

@@ -58,7 +58,10 @@ impl Property for LeaderCompleteness {
         }
         let majority = state.rules().needs.majority();
         let forgotten = self.acknowledgements.apply(node, change, majority).map(|flaw| (node, flaw));
-        if let Some((node, flaw)) = forgotten.or_else(|| self.risk_after(node, change, majority)) {
+        // Once members have changed, it is not known here whose votes a candidate needs.
+        let has_fixed_members = state.rules().needs.fewest_members.is_none();
+        let risk = || self.risk_after(node, change, majority).filter(|_| has_fixed_members);
+        if let Some((node, flaw)) = forgotten.or_else(risk) {
             findings.violated(state, Evidence::Protocol { node, flaw }, &[]);
         }
     }

@@ -16,7 +16,7 @@ const WORDS: [(&str, &str); 13] = [
     ("token", "a number that is larger for each newer tenure"),
     ("gate", "the check before a write is accepted; `token` refuses tokens older than the newest one seen"),
     ("claim", "what a lock promises, provided that its assumptions hold"),
-    ("inside the claims", "a violation although all assumptions held: the lock is broken"),
+    ("inside the claims", "a violation although all assumptions were true: the lock is broken"),
     ("outside the claims", "a violation after an assumption did not hold; the report names it"),
     ("stress run", "a run with faults that are placed to do harm"),
     (

@@ -5,7 +5,7 @@ use crate::grid::words::{self, Tone};
 use crate::grid::{margin, settings};
 use crate::page::ReportContext;
 use crate::page::format::{either, sentence};
-use fencepost_explore::grid::{Cell, CellVerdict, Column, GridLock, GridTable};
+use fencepost_explore::grid::{Cell, Column, GridLock, GridTable};
 use maud::{Markup, html};
 
 /// The number of scenarios that fit side by side. A wider table continues below.
@@ -15,7 +15,7 @@ pub fn grid(report: &ReportContext<'_>, states_settings: bool) -> Markup {
     html! {
         div #grid {
             p.note { "A number counts the random runs in which that broke. Each failure links to its shortest story." }
-            dl.words.legend { @for (word, meaning) in words::legend(&report.tables) { dt { (on_page(&word)) } dd { (sentence(&meaning)) } } }
+            dl.words.legend { @for (word, meaning) in words::legend(&report.tables) { dt { (word) } dd { (sentence(&meaning)) } } }
             @for table in &report.tables {
                 @if states_settings { p.note { (settings::sentence(table)) } }
                 @let count = table.columns.len();
@@ -27,11 +27,6 @@ pub fn grid(report: &ReportContext<'_>, states_settings: bool) -> Markup {
             @for note in words::notes(&report.tables) { p.note { (sentence(&note)) } }
         }
     }
-}
-
-/// Elsewhere on the page, a lock is held if somebody has it.
-fn on_page(word: &str) -> &str {
-    if word == CellVerdict::Held.word() { "no harm" } else { word }
 }
 
 fn block(table: &GridTable, columns: &[usize]) -> Markup {
@@ -86,7 +81,7 @@ fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Markup {
             // The heading of the column, for screens that have no room for columns.
             span.scenario { (column.scenario.title) @if let Some(cell) = cell { ", " (crate::page::format::counted(cell.runs, "run")) } }
             a href=[target] {
-                @for (word, tone) in &words { span class=(class(*tone)) { (on_page(word)) } }
+                @for (word, tone) in &words { span class=(class(*tone)) { (word) } }
                 @for line in margin::lines(column, cell) { span.extent { (line.replace(" ms", "\u{a0}ms")) } }
             }
         }

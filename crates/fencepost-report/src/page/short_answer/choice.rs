@@ -86,8 +86,9 @@ impl<'a> Choices<'a> {
             None => format!("{verb} {} as it is", best.row.name),
         };
         let runs = counted(best.row.mixed.as_ref().map_or(0, |it| it.runs), "run");
-        let reason =
+        let mut reason =
             format!("That protected the data under every fault below, and in {runs} with mixed faults.");
+        reason.extend(super::operations::all_clear(best.row).map(|sentence| format!(" {sentence}")));
         Verdict { headline, reason, recommended: Some(best.row.name.clone()) }
     }
 

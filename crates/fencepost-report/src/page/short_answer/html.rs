@@ -26,6 +26,7 @@ impl ShortAnswer<'_> {
                 h3 { (part.heading) }
                 dl.words { @for (label, text) in &part.rows { dt { (label) } dd { (sentence(&with_units_joined(text, "\u{a0}"))) } } }
             }
+            (super::operations::html(self.rows))
             h3 { "Settings" }
             table.settings { tbody { @for (topic, fact) in settings::facts(self.table) {
                 tr { th scope="row" { (topic) } td { (fact.strip_prefix(topic).unwrap_or(&fact).trim_start()) } }

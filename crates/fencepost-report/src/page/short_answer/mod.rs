@@ -6,6 +6,7 @@ mod choice;
 mod html;
 mod limits;
 mod markdown;
+mod operations;
 mod terminal;
 
 pub use terminal::{short_answer, story_command};
@@ -19,7 +20,7 @@ use crate::grid::short::{AT_RISK, ShortGrid};
 use crate::grid::words;
 use crate::recipe::{DataStore, OUTSIDE_CALLS, recipes, token_source};
 use choice::{Choice, Choices};
-use fencepost_advise::job::JobAnswer;
+use fencepost_advise::job::{JobAnswer, RowAnswer};
 use fencepost_explore::grid::{FaultFamily, GridTable};
 use fencepost_model::Gate;
 use fencepost_scenario::Cure;
@@ -39,6 +40,8 @@ pub(super) struct ShortAnswer<'a> {
     keys: Vec<String>,
     parts: Vec<Part>,
     code: Option<Code>,
+    /// Empty unless `compare` has made the run.
+    rows: &'a [RowAnswer],
 }
 
 pub(super) struct Verdict {
@@ -67,8 +70,9 @@ impl<'a> ShortAnswer<'a> {
         let grid = ShortGrid::of(table);
         let parts = vec![Part::of(LIMITS, grid.causes()), Part::of(OTHER_HARMS, other_harms(&grid))];
         let (keys, remarks, measured) = (keys(&grid), Vec::new(), Vec::new());
+        let rows = report.loaded.answer.as_ref().map_or(&[][..], |job| &job.rows);
         let mut answer =
-            ShortAnswer { table, grid, verdict: None, remarks, measured, keys, parts, code: None };
+            ShortAnswer { table, grid, verdict: None, remarks, measured, keys, parts, rows, code: None };
         match &report.loaded.answer {
             Some(job) => answer.add_job(report, job),
             None => answer.keys.extend(fence_key(&answer.grid)),
@@ -106,6 +110,8 @@ impl<'a> ShortAnswer<'a> {
             self.parts[0].rows = limits;
         }
         self.parts.insert(0, Part::of("Which locks protect the data?", choices.rows()));
+        self.parts
+            .extend(choices.best().map(|best| Part::of(operations::OF_THE_BEST, operations::rows(best.row))));
         self.verdict = Some(choices.verdict());
         self.code = choices.best().and_then(Code::of);
         if choices.best().is_none_or(|best| best.cure() != Some(Cure::Fence)) {

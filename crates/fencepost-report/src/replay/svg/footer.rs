@@ -43,7 +43,7 @@ pub(super) fn footer(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) -> i64 {
     }
     let held = layout.run.judged(&Verdict::Holds);
     if !held.is_empty() {
-        y = paragraph(svg, layout, y, TextStyle::PROSE, &format!("✓ held in this run: {held}")) + 8;
+        y = paragraph(svg, layout, y, TextStyle::PROSE, &format!("✓ passed in this run: {held}")) + 8;
     }
     for note in notes(layout) {
         y = paragraph(svg, layout, y, TextStyle::MUTED, &note);

@@ -3,7 +3,10 @@
 use super::page::{Category, Page};
 use super::{concepts, presets, sql, systems, terms};
 use fencepost_explore::margin::Axis;
-use fencepost_model::{Assumption, Commit, Gate, Hazard, PointKind, TriggerEvent, property_name};
+use fencepost_model::{
+    Assumption, Commit, FaultFacts, FaultKind, FaultScope, Gate, Hazard, PointKind, TriggerEvent,
+    property_name,
+};
 use fencepost_scenario::keys::{
     ADVICE_TABLES, FAULT, KeySpec, KeyType, MARGINS, TableSpec, fault_kinds, tables,
 };
@@ -61,14 +64,25 @@ fn assumptions(vocabulary: &Vocabulary) -> Vec<Page> {
 }
 
 fn faults(vocabulary: &Vocabulary) -> Vec<Page> {
-    let page = |kind: &&'static str| {
+    let page = |(fault, kind, _): &(FaultKind, &'static str, &str)| {
         let key = FAULT.key(kind).unwrap_or_else(|| unreachable!("`{kind}` is no fault"));
         let KeyType::Table(table) = key.takes else { unreachable!("`{kind}` takes no table") };
         let page = Page::new(*kind, Category::Fault, key.about).paragraph(table.about);
-        let page = page.row("where", "[[fault]]").row("example", key.example(vocabulary));
-        table.keys.iter().fold(page, |page, key| page.row(key.name, describe(key)))
+        let page = page.row("where", "[[fault]]").row("example", example_of(*fault, key, vocabulary));
+        let page = table.keys.iter().fold(page, |page, key| page.row(key.name, describe(key)));
+        let FaultFacts { needs, harms, cure, example, .. } = fault.facts();
+        page.row("needs", needs.unwrap_or_default())
+            .row("harms", harms)
+            .row("what helps", cure)
+            .row("try", example)
     };
-    fault_kinds().iter().map(page).collect()
+    FaultKind::ALL.iter().map(page).collect()
+}
+
+/// The usual target of an example is the holder, which a fault of servers cannot hit.
+fn example_of(fault: FaultKind, key: &KeySpec, vocabulary: &Vocabulary) -> String {
+    let example = key.example(vocabulary);
+    if fault.facts().hits == FaultScope::Server { example.replace("holder", "server-1") } else { example }
 }
 
 /// Describes a TOML key and its allowed values in one line.

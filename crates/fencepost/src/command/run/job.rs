@@ -7,7 +7,7 @@ use crate::output::{print, terminal_width};
 use crate::output_file::save;
 use crate::progress::Progress;
 use crate::typed_command::quoted_path;
-use fencepost_advise::job::{JobAnswer, SearchedJob};
+use fencepost_advise::job::{JobAnswer, OperationEffect, SearchedJob};
 use fencepost_explore::grid::WorstRuns;
 use fencepost_explore::job::{Job, JobRow, JobScenario, WORK_ALONE, WhatIf, job_scenarios, with_cures};
 use fencepost_model::FaultKind;
@@ -122,6 +122,10 @@ impl JobSuite {
                 text.map(|text| save(&path, &text)).transpose()?;
             }
         }
+        for row in &answer.rows {
+            let mut harmful = row.operations.iter().filter(|it| it.effect != OperationEffect::NoHarm);
+            harmful.try_for_each(|it| save_with_folder(&store.dir.join(it.file(&row.name)), &it.scenario))?;
+        }
         store.store_answer(&answer)
     }
 
@@ -163,11 +167,18 @@ pub(super) fn save_scenarios(selection: &Selection, rows: &[StoredRow]) -> Resul
         let changes =
             Vec::from_iter(rows.iter().filter(|row| row.head.scenario == scenario.id).flat_map(tolerated));
         let path = Path::new(&scenario.path);
-        let created = path.parent().map_or(Ok(()), std::fs::create_dir_all);
-        created.map_err(|error| Refused::unwritable(path, error, "name another folder with `--out`"))?;
-        save(path, &accept(scenario.text(), &changes).expect("the scenario was parsed from this text"))?;
+        save_with_folder(
+            path,
+            &accept(scenario.text(), &changes).expect("the scenario was parsed from this text"),
+        )?;
     }
     Ok(())
+}
+
+fn save_with_folder(path: &Path, text: &str) -> Result<(), Refused> {
+    let created = path.parent().map_or(Ok(()), std::fs::create_dir_all);
+    created.map_err(|error| Refused::unwritable(path, error, "name another folder with `--out`"))?;
+    save(path, text)
 }
 
 fn tolerated(row: &StoredRow) -> impl Iterator<Item = ExpectationChange> {

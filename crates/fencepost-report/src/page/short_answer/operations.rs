@@ -1,0 +1,72 @@
+//! The operations that break a lock, and the safe way to do each.
+
+use crate::formatting::{distinct, list};
+use fencepost_advise::job::{OperationEffect, OperationResult, RowAnswer};
+use maud::{Markup, html};
+
+pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";
+
+fn safe_way(result: &OperationResult) -> &str {
+    match (&result.safe_way, result.effect) {
+        (Some(way), _) => way,
+        (None, OperationEffect::NoHarm | OperationEffect::Unclear) => "",
+        (None, _) => "no safe way was found",
+    }
+}
+
+fn harmful(row: &RowAnswer) -> impl Iterator<Item = &OperationResult> + Clone {
+    row.operations.iter().filter(|it| it.effect != OperationEffect::NoHarm)
+}
+
+/// One row for the operations that share a safe way, labelled with the worst that they did.
+pub(super) fn rows(row: &RowAnswer) -> Vec<(&'static str, String)> {
+    let of_way = |way: &str| {
+        let alike = harmful(row).filter(|it| safe_way(it) == way);
+        let (worst, names) = (alike.clone().map(|it| it.effect).min()?, list(alike.map(|it| &it.name)));
+        Some((worst.word(), if way.is_empty() { names } else { format!("{names}: {way}") }))
+    };
+    distinct(harmful(row).map(safe_way)).into_iter().filter_map(of_way).collect()
+}
+
+/// A sentence in place of the rows, if there are none; `None` if there are, or if no operation was tried.
+pub(super) fn all_clear(row: &RowAnswer) -> Option<String> {
+    let count = row.operations.len();
+    (count > 0 && harmful(row).next().is_none())
+        .then(|| format!("None of {count} operations, such as a restore from a backup, broke it."))
+}
+
+/// A table for each lock.
+pub(super) fn html(rows: &[RowAnswer]) -> Markup {
+    let tried = Vec::from_iter(rows.iter().filter(|row| !row.operations.is_empty()));
+    html! {
+        @if !tried.is_empty() {
+            h3 #operations { "Operations, lock by lock" }
+            p.note {
+                "Each operation strikes while a client holds the lock, in a few runs. Those that a model does not offer are left out. "
+                "For the story of a run, give it to " code { "fencepost replay" } " in the folder of this report."
+            }
+        }
+        @for row in tried {
+            details {
+                summary { (row.name) ": " (row.operations.len() - harmful(row).count()) " of " (row.operations.len()) " did no harm" }
+                dl.words {
+                    @for result in &row.operations {
+                        dt { (result.name) }
+                        dd { (entry(&row.name, result)) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+fn entry(row: &str, result: &OperationResult) -> Markup {
+    html! {
+        (result.effect.word())
+        @if result.effect != OperationEffect::NoHarm {
+            " (" code { (result.file(row)) "@" (result.seed) } ")"
+            @if result.safe_way.is_some() { ". Safe way: " } @else if !safe_way(result).is_empty() { "; " }
+            (safe_way(result))
+        }
+    }
+}
