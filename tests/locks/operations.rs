@@ -110,6 +110,13 @@ fn an_operation_is_not_blamed_for_an_earlier_bug_or_a_later_pause() {
 }
 
 #[test]
+fn a_deletion_is_not_blamed_for_the_outage_that_it_ends() {
+    let crash = "{ on = { event = 'acquired', after = '50ms' }, restart = { who = 'holder' } }";
+    let cause = |faults: &str| standing(&run("lock = 'sql-row'", faults, 0), "keeps-serving").unwrap();
+    assert_eq!(cause(&format!("{crash}, {{ at = '11s', delete-lock = {{}} }}")), cause(crash));
+}
+
+#[test]
 fn a_cluster_needs_a_majority_of_its_present_members() {
     let outage = |change: &str| {
         let faults = format!("{change} {{ at = '4s', kill = {{ who = ['raft-2', 'raft-3'] }} }}");
@@ -181,24 +188,21 @@ fn compare_finds_the_operations_that_take_a_lock_from_its_holder() {
         let has_votes = (lock.descriptor.quorum)(&lock.settings) > 1;
         // A holder that is told of its loss may stop in time.
         let is_told = lock.features().loss_notice;
+        let has_lease = lock.lease().is_some();
         let what_if = WhatIf { catalogue: &CATALOGUE, runtime: Runtime::best(), stop: &StopFlag::default() };
         let results = OperationResult::of_all(what_if, &JobRow { job: Job::default(), lock, cure_of: None });
         assert!(results.len() > 4, "{variant}");
         for OperationResult { id, effect, safe_way, .. } in results {
             let vanishes = ["delete-lock", "flush", "empty-disks", "restore"].contains(&&*id)
                 || id == "empty-disk" && has_votes;
-            let must_harm = id == "rename" || vanishes && !is_told;
-            println!("{variant} {id} {effect:?} {safe_way:?}");
-            assert!(
-                effect < OperationEffect::Unclear
-                    || effect == OperationEffect::NoHarm && !must_harm
-                    || std::env::var("X").is_ok(),
-                "{variant}: {id}"
-            );
-            assert!(
-                safe_way.is_some() || effect == OperationEffect::NoHarm || std::env::var("X").is_ok(),
-                "{variant}: {id}"
-            );
+            // Its candidates wait out the lease in any record, also in a restored one.
+            let waits = id == "restore" && variant.contains("client-go");
+            let must_harm = id == "rename" || vanishes && !is_told && !waits;
+            let is_harmless = effect == OperationEffect::NoHarm;
+            assert!(effect < OperationEffect::Unclear || is_harmless && !must_harm, "{variant}: {id}");
+            // Nothing but a deletion ends a lock without a lease, once its release was refused.
+            let has_no_cure = id == "refuse-writes" && !has_lease;
+            assert!(safe_way.is_some() || is_harmless || has_no_cure, "{variant}: {id}");
         }
     }
 }

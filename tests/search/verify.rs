@@ -44,7 +44,7 @@ fn a_pass_needs_every_situation_and_comes_with_its_limits() {
     let faults = text.split_once("Faults").unwrap().1.split_once("Reached").unwrap().0;
     FaultKind::ALL
         .iter()
-        .filter(|(kind, ..)| !FaultKind::OF_FILES.contains(kind))
+        .filter(|(kind, ..)| !FaultKind::OF_FILES.contains(kind) && !kind.is_operation())
         .for_each(|(_, word, _)| assert!(faults.contains(word), "{word}: {faults}"));
     assert!(!project.path("scenarios").exists());
 }

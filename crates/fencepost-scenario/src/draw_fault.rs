@@ -186,7 +186,10 @@ impl Values<'_> {
             },
             // A local file has no server, but an operator can still delete it.
             (TargetSpec::All(word), _)
-                if word == "store" && self.draft.what.kind().is_operation() && servers.data().is_empty() =>
+                if word == "store"
+                    && self.draft.what.kind().is_operation()
+                    && self.draft.what.kind().is_about_data()
+                    && servers.data().is_empty() =>
             {
                 servers.machines.iter().map(|it| Target::Named(it.name.clone())).collect()
             }

@@ -26,6 +26,14 @@ pub fn run_guarded(
     guarded(catalogue, plan, || run(plan, system, workload, options))
 }
 
+/// Like [`run_guarded`], with [`RunResult::measures`].
+#[doc(hidden)]
+pub fn measure_guarded(catalogue: &Catalogue, plan: &Plan, runtime: Runtime) -> Result<RunResult, String> {
+    let (system, workload) = lock_and_workload(catalogue, plan)?;
+    let options = RunOptions { runtime, measure: true, ..RunOptions::default() };
+    guarded(catalogue, plan, || run(plan, system, workload, options))
+}
+
 /// Like [`run_guarded`] with recording, in bounded memory. The history of a model is empty beyond [`MAX_RECORDED_STEPS`].
 #[doc(hidden)]
 pub fn record_if_short(catalogue: &Catalogue, plan: &Plan, runtime: Runtime) -> Result<RunResult, String> {

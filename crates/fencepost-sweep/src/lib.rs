@@ -31,7 +31,9 @@ pub use fencepost_model::StopFlag;
 pub use fencepost_model::partition::Partition;
 pub use fencepost_model::shell::is_unprintable;
 pub use fencepost_scenario::{LockList, nearest};
-pub use guarded_run::{MAX_RECORDED_STEPS, SeedRunner, catch_panic, record_if_short, run_guarded};
+pub use guarded_run::{
+    MAX_RECORDED_STEPS, SeedRunner, catch_panic, measure_guarded, record_if_short, run_guarded,
+};
 pub use plan_monitor::{ActivePlanCall, PlanMonitor};
 pub use refused::Refused;
 pub use results::event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};

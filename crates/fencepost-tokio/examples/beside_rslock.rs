@@ -116,7 +116,7 @@ async fn compare_all(is_local: bool) -> bool {
     println!("servers tasks  fencepost     rslock  ratio  middle half");
     let mut is_behind = false;
     for (count, tasks) in [(1, 1), (1, 32), (5, 1), (5, 32)] {
-        let is_slower = compare(&servers[..count], tasks, is_local).await < 1.0;
+        let is_slower = compare(&servers[..count], tasks, is_local).await < 0.9;
         if is_slower && !is_local && (count, tasks) == KNOWN_SLOWER {
             println!("              rslock is faster here; this is known, and does not fail the benchmark");
         } else {

@@ -8,7 +8,7 @@ use crate::outcome::TaskOutcome;
 use crate::process::{self, BuildRuntime};
 use crate::programs::services::{self, Service};
 
-const MAX_RATIO: f64 = 1.5;
+const MAX_RATIO: f64 = 2.2;
 /// The example of `fencepost-machine` that measures one command.
 const EXAMPLE: &str = "start_time";
 

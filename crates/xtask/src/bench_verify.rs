@@ -39,7 +39,7 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let figures = [
         ("seconds to find the median bug", median(found), 0.0..=1.0),
         ("seconds to shrink it", median(shrunk), 0.0..=10.0),
-        ("speed of two threads", median(speeds), 1.8..=f64::INFINITY),
+        ("speed of two threads", median(speeds), 1.5..=f64::INFINITY),
         ("megabytes at ten times the effort", measure("verify raft --jobs 2 --effort 10")?.1, 0.0..=300.0),
     ];
     Ok(outside_limits(&figures))

@@ -5,11 +5,8 @@ use fencepost_model::property_name::{EXCLUSIVE_GRANT, PROGRESS, WELL_BEHAVED};
 use fencepost_model::{Gate, Plan, Span, Verdict};
 use fencepost_scenario::{Variant, parse};
 use fencepost_sim::{FaultOutcome, RunResult};
-use fencepost_sweep::{Harm, run_guarded};
+use fencepost_sweep::{Harm, measure_guarded};
 use serde::{Deserialize, Serialize};
-
-/// Each run goes on for longer than this after its operation.
-const SUSPECT_OUTAGE: Span = Span::from_secs(15);
 
 fencepost_model::named! {
     /// The worst that the runs of an operation have shown, from worst to best.
@@ -89,8 +86,8 @@ fn worst_run(
     let lock = &scenario.variants[0];
     let mut worst = (OperationEffect::NoHarm, 0);
     for seed in (0..scenario.seeds).take_while(|_| !what_if.stop.is_raised()) {
-        let plan = scenario.plan(&lock.name, seed);
-        let effect = match run_guarded(what_if.catalogue, &plan, what_if.runtime, false) {
+        let mut plan = scenario.plan(&lock.name, seed);
+        let effect = match run_long_enough(what_if, lock, &mut plan) {
             Ok(run) if run.fault_outcomes.contains(&FaultOutcome::NotOffered) => return None,
             Ok(run) => match effect_of(&run, lock) {
                 OperationEffect::NoHarm
@@ -110,16 +107,35 @@ fn worst_run(
     Some(worst)
 }
 
-/// Whether an outage grows with the length of the run. The new client at the end of a run can mend a lock on which
-/// all others are stuck.
+/// Lengthens the plan if the lock changes hands so slowly that the operation comes late, or never.
+fn run_long_enough(what_if: WhatIf<'_>, lock: &Variant, plan: &mut Plan) -> Result<RunResult, String> {
+    let run = measure_guarded(what_if.catalogue, plan, what_if.runtime)?;
+    let struck = grant_times(&run).nth(Procedure::GRANT - 1);
+    if struck.is_some_and(|at| at < plan.length.millionths(500_000)) {
+        return Ok(run);
+    }
+    lengthen(plan, lock);
+    measure_guarded(what_if.catalogue, plan, what_if.runtime)
+}
+
+fn lengthen(plan: &mut Plan, lock: &Variant) {
+    plan.length = (plan.length + lock.lease().unwrap_or_default()).saturating_mul(2);
+}
+
+fn grant_times(run: &RunResult) -> impl Iterator<Item = Span> {
+    run.measures.iter().flat_map(|it| &it.grants).map(|it| Span::from_micros(it.at_us))
+}
+
+/// Whether the grants have stopped, and a much longer run has no more of them. `progress` can miss that, because its
+/// new client at the end of a run can mend a lock on which all others are stuck.
 fn has_endless_outage(what_if: WhatIf<'_>, lock: &Variant, mut plan: Plan, run: &RunResult) -> bool {
-    let outage = run.judgement.longest_outage;
-    let extension = lock.lease().unwrap_or_default().max(SUSPECT_OUTAGE).saturating_mul(2);
-    plan.length += extension;
-    let has_grown =
-        |longer: RunResult| longer.judgement.longest_outage > outage + extension.millionths(750_000);
-    outage > SUSPECT_OUTAGE
-        && run_guarded(what_if.catalogue, &plan, what_if.runtime, false).is_ok_and(has_grown)
+    let last_grant = |run: &RunResult| grant_times(run).last();
+    if last_grant(run).is_none_or(|at| at > plan.length.millionths(750_000)) {
+        return false;
+    }
+    lengthen(&mut plan, lock);
+    let longer = measure_guarded(what_if.catalogue, &plan, what_if.runtime);
+    longer.is_ok_and(|longer| last_grant(&longer) == last_grant(run))
 }
 
 fn effect_of(run: &RunResult, lock: &Variant) -> OperationEffect {

@@ -4,11 +4,16 @@ use super::{AssumptionCheck, ExceededAssumption, ExcessCause, Scope};
 use fencepost_model::{Evidence, Quantity};
 
 /// The operation is the cause if it struck during the tenures of the violation. An earlier one is the cause only if
-/// the data sheet has no other, because its effects can last. It never excuses code that fails.
+/// the data sheet has no other, because its effects can last. The same goes for one during an outage, which it may
+/// have ended. It never excuses code that fails.
 pub(super) fn excess(scope: &Scope<'_>, by_data_sheet: &AssumptionCheck) -> Option<ExceededAssumption> {
     let intervention = scope.state.intervention?;
-    let has_other_cause =
-        intervention.at < scope.from && matches!(by_data_sheet, AssumptionCheck::Outside(_));
+    let has_other_cause = match (scope.evidence, by_data_sheet) {
+        (_, AssumptionCheck::Inside) => false,
+        (Evidence::Outage { since, .. }, _) if *since < intervention.at => true,
+        (_, AssumptionCheck::Outside(_)) => intervention.at < scope.from,
+        _ => false,
+    };
     if has_other_cause || matches!(scope.evidence, Evidence::Misbehaviour { .. }) {
         return None;
     }

@@ -5,7 +5,7 @@ use super::scenarios::Times;
 use fencepost_model::Span;
 use fencepost_scenario::{SCENARIO_FORMAT, Vocabulary};
 
-/// The faults of a scenario. They strike just after the third grant (`NOW`), or a second later (`THEN`).
+/// The faults of a scenario. They strike just after [a grant](Procedure::GRANT) (`NOW`), or a second later (`THEN`).
 pub struct Procedure {
     /// `WAIT` stands for the time in which every holder stops.
     words: &'static str,
@@ -32,6 +32,10 @@ const BACKUP: &str = "at = '0s'\nkill = { who = ['c2', 'c3'] }\n\n\
                       [[fault]]\non = { event = 'released', after = '70ms' }\nbackup = {}\n\n\
                       [[fault]]\non = { event = 'released', after = '70ms' }\nrolling-restart = { who = ['c2', 'c3'], gap = '0s' }";
 const STOP_CLIENTS: &str = "NOW\nkill = { who = 'clients', restart-after = '20s' }";
+/// A client that has just started has no connection, and knows nothing of the holder. It joins every procedure that
+/// leaves the clients alone.
+const NEWCOMER: &str = "THEN\nrolling-restart = { who = 'c4', restart-after = '0s', gap = '0s' }";
+const NO_NEWCOMER_YET: &str = "at = '0s'\nkill = { who = 'c4' }";
 /// Leaves the holder of a lock that counts votes with a bare majority.
 const MISSED_VOTES: &str = "on = { event = 'released', nth = 2 }\nrefuse-writes = { who = MINORITY, hold = { min = '200ms', max = '1s' }, full = true }";
 /// Keeps the rest of that majority from telling the first server what it has forgotten.
@@ -41,6 +45,10 @@ const REPLACE: Procedure =
 const RESTORE_RAISED: Procedure = way(
     "restore with raised tokens, and wait WAIT",
     &[BACKUP, "NOW\nrestore = { raise-tokens = true, restart-after = 'WAIT' }"],
+);
+const RESTORE_UNUSED: Procedure = way(
+    "stop all clients, and restore with raised tokens",
+    &[BACKUP, STOP_CLIENTS, "NOW\nrestore = { raise-tokens = true }"],
 );
 const RESTART_ALL: Procedure =
     way("stop all clients first", &[STOP_CLIENTS, "THEN\nwipe = { who = 'stores', restart-after = '1s' }"]);
@@ -69,14 +77,11 @@ pub const OPERATIONS: [JobOperation; 12] = [
     },
     JobOperation {
         id: "failover",
-        careless: way("planned failover", &["NOW\nfailover = {}", "THEN\nrestart = { who = 'client' }"]),
+        careless: way("planned failover", &["NOW\nfailover = {}"]),
         careful: &[
             way(
                 "pause writes until the old primary is demoted",
-                &[
-                    "NOW\nfailover = { pause-writes = '20s', demote = true }",
-                    "THEN\nrestart = { who = 'client' }",
-                ],
+                &["NOW\nfailover = { pause-writes = '20s', demote = true }"],
             ),
             way("stop all clients first", &[STOP_CLIENTS, "THEN\nfailover = {}"]),
         ],
@@ -104,6 +109,7 @@ pub const OPERATIONS: [JobOperation; 12] = [
             way("wait WAIT before the start", &["NOW\nwipe = { who = 'stores', restart-after = 'WAIT' }"]),
             RESTART_ALL,
             RESTORE_RAISED,
+            RESTORE_UNUSED,
         ],
     },
     JobOperation {
@@ -116,6 +122,7 @@ pub const OPERATIONS: [JobOperation; 12] = [
                 "stop all clients, restore, and delete the lock",
                 &[BACKUP, STOP_CLIENTS, "NOW\nrestore = {}", "THEN\ndelete-lock = {}"],
             ),
+            RESTORE_UNUSED,
         ],
     },
     JobOperation {
@@ -148,13 +155,13 @@ pub const OPERATIONS: [JobOperation; 12] = [
     },
     JobOperation {
         id: "rename",
-        careless: way("renamed lock", &["NOW\ndeploy = { who = 'client', lock-name = 'renamed' }"]),
+        careless: way("renamed lock", &["NOW\ndeploy = { who = 'c4', lock-name = 'renamed' }"]),
         careful: &[
             way(
                 "stop all old clients before a new one starts",
                 &["NOW\ndeploy = { who = 'clients', lock-name = 'renamed', restart-after = '2s' }"],
             ),
-            way("keep the name", &["NOW\ndeploy = { who = 'client' }"]),
+            way("keep the name", &["NOW\ndeploy = { who = 'c4' }"]),
         ],
     },
     JobOperation {
@@ -168,6 +175,9 @@ pub const OPERATIONS: [JobOperation; 12] = [
 ];
 
 impl Procedure {
+    /// The grant, counted from 1, after which the operator acts.
+    pub const GRANT: usize = 3;
+
     pub fn words(&self, row: &JobRow) -> String {
         self.words.replace("WAIT", &wait(row).to_string())
     }
@@ -187,7 +197,7 @@ impl Procedure {
             + wait(row).saturating_mul(waits)
             + Span::from_secs(20);
         let mut text = format!(
-            "format = {SCENARIO_FORMAT}\ntitle = {:?}\nseeds = {SEEDS}\nlength = \"{length}\"\n\n[clients]\ncount = 3\n\n\
+            "format = {SCENARIO_FORMAT}\ntitle = {:?}\nseeds = {SEEDS}\nlength = \"{length}\"\n\n[clients]\ncount = 4\n\n\
              [workload]\nhold = \"{work}\"\npatience = \"{patience}\"\nskip-idle = true\nobeys-deadline = {}\n",
             self.words(row),
             job.obeys_deadline,
@@ -207,9 +217,12 @@ impl Procedure {
         );
         let minority = voters.get(quorum..).filter(|_| quorum > 1).unwrap_or_default();
         let Times { start, .. } = times(row);
+        let after_grant = |time: &str| {
+            format!("on = {{ event = 'acquired', nth = {}, after = '{time}' }}", Procedure::GRANT)
+        };
         let values = [
-            ("NOW", "on = { event = 'acquired', nth = 3, after = '30ms' }".to_owned()),
-            ("THEN", "on = { event = 'acquired', nth = 3, after = '1s' }".to_owned()),
+            ("NOW", after_grant("30ms")),
+            ("THEN", after_grant("1s")),
             ("WAIT", wait(row).to_string()),
             ("LONGER", (wait(row) + start + start).to_string()),
             ("WITNESSES", format!("{:?}", voters.get(1..quorum).unwrap_or_default())),
@@ -223,6 +236,9 @@ impl Procedure {
             .faults
             .iter()
             .filter(|fault| ![MISSED_VOTES, NO_REPAIR].contains(fault) || !minority.is_empty());
+        let touches_clients =
+            self.faults.iter().any(|fault| fault.contains("'clients'") || fault.contains("'c4'"));
+        let faults = faults.chain([&NO_NEWCOMER_YET]).chain((!touches_clients).then_some(&NEWCOMER));
         faults.map(filled).map(|fault| fault.replace('\'', "\"")).collect()
     }
 }
@@ -234,8 +250,9 @@ fn wait(row: &JobRow) -> Span {
 }
 
 /// Short work is stretched. It would be over before a rival comes in most runs, although not in all.
+/// Real servers can also elect a leader sooner than their models do.
 fn times(row: &JobRow) -> Times {
     let mut times = Times::of(&row.job, &row.lock);
-    times.work = times.work.max(LEAST_WORK.min(Span(times.lease.0 / 2)));
+    times.work = times.work.max(LEAST_WORK.min(Span(times.lease.0 / 2)) + times.election);
     times
 }

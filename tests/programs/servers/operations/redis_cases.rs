@@ -41,7 +41,7 @@ fn restore_while_held(lease: Duration) -> (RedisCluster, Story<RedisClient>) {
 }
 
 /// Fails over while the lock is free. Then the holder asks on its old connection, and the rival on a new one.
-fn fail_over(pause: Option<Duration>, timeout: Duration) -> Observation {
+fn fail_over(pause: Option<Duration>, timeout: Duration, demote: fn(&RedisCluster)) -> Observation {
     let mut redis = RedisCluster::start();
     let mut story = begin(&redis, timeout, || {});
     redis.wait_for_replicas();
@@ -52,6 +52,7 @@ fn fail_over(pause: Option<Duration>, timeout: Duration) -> Observation {
     redis.wait_for_promotion();
     let promoted = RealInstant::now();
     redis.wait_for_new_address();
+    demote(&redis);
     story.hold(LONG_LEASE);
     story.let_rival_ask();
     redis.wait_for_demotion();
@@ -110,13 +111,13 @@ fn a_restore_is_safe_with_a_raised_counter_after_one_lease() {
 #[test]
 #[ignore = "needs --long, redis-server"]
 fn both_primaries_of_a_planned_failover_grant_the_lock() {
-    model(&["at = '93s', failover = {}"]).assert_agrees(fail_over(None, TIMEOUT), LOCK_IS_FORGOTTEN);
+    model(&["at = '93s', failover = {}"]).assert_agrees(fail_over(None, TIMEOUT, |_| {}), LOCK_IS_FORGOTTEN);
 }
 
 #[test]
 #[ignore = "needs --long, redis-server"]
 fn a_failover_with_paused_writes_is_harmless_if_clients_time_out() {
-    model(&[PAUSED_FAILOVER]).assert_agrees(fail_over(Some(PAUSE), TIMEOUT), HARMLESS);
+    model(&[PAUSED_FAILOVER]).assert_agrees(fail_over(Some(PAUSE), TIMEOUT, |_| {}), HARMLESS);
 }
 
 /// The pause also blocks the sentinels' `PUBLISH`, and their commands behind it. So the old primary is still
@@ -124,9 +125,18 @@ fn a_failover_with_paused_writes_is_harmless_if_clients_time_out() {
 #[test]
 #[ignore = "needs --long, redis-server"]
 fn a_client_that_waits_out_the_pause_gets_the_lock_from_the_old_primary() {
-    let real = fail_over(Some(PAUSE), Duration::from_secs(60));
+    let real = fail_over(Some(PAUSE), Duration::from_secs(60), |_| {});
     let settings = &format!("{SETTINGS}, command-timeout = '60s'");
     Model { settings, ..model(&[PAUSED_FAILOVER]) }.assert_agrees(real, LOCK_IS_FORGOTTEN);
+}
+
+#[test]
+#[ignore = "needs --long, redis-server"]
+fn a_primary_that_is_demoted_during_the_pause_grants_nothing() {
+    let real = fail_over(Some(PAUSE), Duration::from_secs(60), RedisCluster::demote);
+    let settings = &format!("{SETTINGS}, command-timeout = '60s'");
+    let faults = ["at = '93s', failover = { pause-writes = '15s', demote = true }"];
+    Model { settings, ..model(&faults) }.assert_agrees(real, HARMLESS);
 }
 
 #[test]

@@ -70,6 +70,10 @@ impl RedisCluster {
         wait_until("the address changes", || primary_port(self.sentinels[0].port) != self.servers[0].port);
     }
 
+    pub fn demote(&self) {
+        self.command(&format!("REPLICAOF 127.0.0.1 {}", primary_port(self.sentinels[0].port)));
+    }
+
     pub fn wait_for_demotion(&self) {
         wait_until("the old primary is a replica", || self.command("ROLE").contains("slave"));
     }
