@@ -1,7 +1,7 @@
 //! Tests that finding each planted defect takes about as many runs as `detection_cost.txt` records. It counts
 //! runs rather than time, because that count is the same on every machine.
 
-use crate::support::{CATALOGUE, INDEX};
+use crate::support::{CATALOGUE, INDEX, TempProject};
 use fencepost::StopFlag;
 use fencepost::detection::{AttemptLimits, DetectionMethod, planted, search_for_defect};
 use fencepost::search::SearchTarget;
@@ -47,4 +47,15 @@ fn every_defect_is_found_as_soon_as_before() {
         }
     }
     assert!(worse.is_empty(), "{worse:#?}\n{table}");
+}
+
+#[test]
+fn detection_works_beside_the_files_of_its_scenarios() {
+    let project = TempProject::new();
+    let planted = planted(&CATALOGUE, &INDEX).unwrap();
+    let (scenario, _) = planted[0].place.as_ref().unwrap();
+    assert!(std::path::Path::new(&scenario.path).is_relative());
+    project.write(&scenario.path, scenario.text());
+    let defect = &planted[0].defect;
+    project.run(&format!("detection --defect {defect} --starts 1 --twin-runs 2")).expect(0, &[defect]);
 }

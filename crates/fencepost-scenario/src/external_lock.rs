@@ -36,7 +36,8 @@ pub struct ExternalLock {
 impl Scenario {
     /// The variants defined in the scenario file, without external locks added later.
     pub fn own_variants(&self) -> &[Variant] {
-        &self.variants[..self.own_variant_count]
+        // A caller may have removed some.
+        self.variants.get(..self.own_variant_count).unwrap_or(&self.variants)
     }
 
     /// Adds a user's lock as a variant that the file does not name. The runs of all other variants stay the
