@@ -93,7 +93,8 @@ fn two_locks_get_their_fixes_and_outages_on_one_screen() {
         .expect(0, &["+ version check", "2 h 11 min", "tcp_keepalives_idle 2h → 30s", "idempotency key"]);
     assert!(text.starts_with("Keep pg-advisory-lock, and write in the lock's own transaction"), "{text}");
     let lines = Vec::from_iter(output.stdout.lines().chain(output.stderr.lines()));
-    assert!(lines.len() <= 45 && lines.iter().all(|line| line.chars().count() <= 100), "{text}");
+    assert!(text.contains("renamed lock: stop all old clients"), "{text}");
+    assert!(lines.len() <= 48 && lines.iter().all(|line| line.chars().count() <= 100), "{text}");
     project.run("compare job/lock.toml").expect(0, &["Passed", "\npg-advisory-lock ", "\nredisson-rlock "]);
 }
 

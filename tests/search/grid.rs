@@ -141,7 +141,7 @@ fn the_search_finds_redlocks_failure_at_a_restart_and_spares_its_cures() {
     let variants = "lock = 'redlock'\nsettings = { ttl = '1s', nodes = 5 }\n[variant.forgetful]\n\
                     [variant.durable]\nsettings.persistence = 'aof-always'";
     let quick = project(variants, &crash("20ms"));
-    assert_eq!(cells(&quick, "s.toml").into_values().collect::<Vec<_>>(), ["no harm", "data* exclusion*"]);
+    assert_eq!(cells(&quick, "s.toml").into_values().collect::<Vec<_>>(), ["held", "data* exclusion*"]);
     let plain = quick.run("run s.toml --out out").expect(0, &["nothing broke"]);
     assert!(
         !plain.contains("no harm") && !quick.run("report out --summary").stdout.contains("| no harm"),
@@ -154,7 +154,7 @@ fn the_search_finds_redlocks_failure_at_a_restart_and_spares_its_cures() {
     quick.run("run small.toml").expect(1, &["no-lost-update"]);
     quick.run("replay s.toml/durable@data").expect(254, &["no run of `s.toml/durable` breaks `data`"]);
     // A node that stays away for longer than a lease has forgotten nothing that still counts.
-    assert_eq!(cells(&project(variants, &crash("1500ms")), "s.toml")["forgetful"], "no harm");
+    assert_eq!(cells(&project(variants, &crash("1500ms")), "s.toml")["forgetful"], "held");
 }
 
 #[test]
@@ -162,7 +162,7 @@ fn the_search_keeps_the_sizes_and_the_number_of_the_faults() {
     let pause = |hold| {
         format!("at = '500ms'\npause = {{ who = 'holder', hold = {{ min = '1ms', max = '{hold}' }} }}")
     };
-    assert_eq!(cells(&project(REDIS, &pause("500ms")), "s.toml")["redis"], "no harm");
+    assert_eq!(cells(&project(REDIS, &pause("500ms")), "s.toml")["redis"], "held");
     assert!(cells(&project(REDIS, &pause("1200ms")), "s.toml")["redis"].starts_with("data"));
 }
 
@@ -294,5 +294,5 @@ fn a_lock_that_ends_the_process_is_a_cell() {
 #[test]
 fn a_dead_holder_stops_a_lock_without_a_lease() {
     let cells = cells(&TempProject::new(), "crash-holder --seeds 2 --lock sql-row,sql-lease");
-    assert_eq!((&*cells["sql-row"], &*cells["sql-lease"]), ("progress", "no harm"));
+    assert_eq!((&*cells["sql-row"], &*cells["sql-lease"]), ("progress", "held"));
 }

@@ -21,7 +21,7 @@ fn a_lease_may_outlast_the_patience_and_the_length_of_the_file() {
     for (lease, work, safe, harmful) in [("30s", "20s", "9500ms", "10500ms"), ("10m", "20s", "560s", "600s")]
     {
         let cell = |size| cells(&project(&pause(lease, work, size)), "s.toml").remove("redis").unwrap();
-        assert_eq!([cell(safe), cell(harmful)], ["no harm", "data* exclusion*"], "{lease}");
+        assert_eq!([cell(safe), cell(harmful)], ["held", "data* exclusion*"], "{lease}");
     }
 }
 
@@ -39,7 +39,7 @@ fn a_story_of_the_search_repeats_as_a_file() {
 #[test]
 fn a_named_client_dies_between_charge_and_write_under_any_file_name() {
     for (name, client, provider, cell) in
-        [("z", "c1", "none", "data*"), ("a", "c3", "none", "data*"), ("z", "c1", "once-per-key", "no harm")]
+        [("z", "c1", "none", "data*"), ("a", "c3", "none", "data*"), ("z", "c1", "once-per-key", "held")]
     {
         let project = project(&format!(
             "length = '3s'\nclients.count = 3\n[variant.redis]\nsettings.ttl = '1s'\nprovider = '{provider}'\n\

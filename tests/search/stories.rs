@@ -33,6 +33,6 @@ fn faults_that_make_no_difference_are_left_out() {
         "at = '3600ms'\nstall = { who = 'store', hold = '100ms' }",
     ];
     let text = story("lock = 'redis'\nsettings.ttl = '2s'", &faults);
-    assert!(text.contains("4 took effect") && text.contains("was paused at 3."), "{text}");
+    assert!(text.contains("3 took effect") && text.contains("was paused at 3."), "{text}");
     assert!(["delay", "evict", "memory", "stall"].iter().all(|word| !text.contains(word)), "{text}");
 }

@@ -45,7 +45,8 @@ fn a_pass_needs_every_situation_and_comes_with_its_limits() {
     FaultKind::ALL
         .iter()
         .filter(|(kind, ..)| !FaultKind::OF_FILES.contains(kind) && !kind.is_operation())
-        .for_each(|(_, word, _)| assert!(faults.contains(word), "{word}: {faults}"));
+        // This Redis never evicts.
+        .for_each(|(_, word, _)| assert_eq!(faults.contains(word), *word != "evict", "{word}: {faults}"));
     assert!(!project.path("scenarios").exists());
 }
 

@@ -229,6 +229,10 @@ fn fault_outcomes_match_the_history_in_every_shipped_scenario() {
                 }
                 _ => None,
             });
+            // These two are delivered even to a lock that ignores them.
+            let is_ignored = *outcome == FaultOutcome::NotOffered
+                && ["evict", "deploy"].contains(&plan.faults[index].what.kind().word());
+            let in_history = in_history.filter(|_| !is_ignored);
             fired += u32::from(in_history.is_some());
             let in_result = matches!(outcome, FaultOutcome::Fired { .. }).then_some(outcome);
             assert_eq!(in_result, in_history.as_ref(), "{} fault {index}", plan.case);

@@ -67,7 +67,9 @@ pub fn replay_story(replayed: &Replayed, options: &ReplayOptions) -> String {
     let mut text = header(replayed);
     text += &fault_text::summary(&replayed.plan, &result.fault_outcomes, options.messages);
     let mut violations = verdicts::violations(replayed).into_iter();
-    text += &format!("\n{}\n", account(replayed, options));
+    text += "\n";
+    let account = account(replayed, options);
+    text.extend((!account.is_empty()).then(|| account + "\n"));
     text.extend(violations.next());
     text += &format!("{}\n", diagram(replayed, options));
     text.extend(violations);
