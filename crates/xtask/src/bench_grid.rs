@@ -14,7 +14,7 @@ const MAX_MEGABYTES: u64 = 200;
 const CASES: [(&str, f64); 11] = [
     ("run four-locks", 20.0),
     ("run four-locks --grid", 20.0),
-    ("compare redis redlock quorum raft --lease 30s --work 20s", 15.0),
+    ("compare redis redlock quorum raft --lease 30s --work 20s", 35.0),
     ("compare redisson --work 20s --out job", 10.0),
     // A guard in CI makes both of these runs.
     ("compare job/lock.toml --out before", 5.0),

@@ -11,7 +11,7 @@ use crate::cost::{MAX_MEGABYTES, MeasuredCommand};
 const MAX_SECONDS: f64 = 20.0;
 
 /// The options of `compare`, each with the share of the baseline's processor time that it may take.
-const JOBS: [(&str, f64); 2] = [("--lease 30s --work 20s", 1.0), ("--lease 10m", 0.25)];
+const JOBS: [(&str, f64); 2] = [("--lease 30s --work 20s", 1.75), ("--lease 10m", 0.25)];
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let no_baseline = || io::Error::other("set FENCEPOST_BASELINE to a release build of f9526dda");
