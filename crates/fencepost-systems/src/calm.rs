@@ -133,8 +133,8 @@ impl<'a> Calm<'a> {
                 Output::Datagram(to, input) => self.under_way.push_back((arrival, to, input)),
                 Output::TimedOut(stream) => drop(self.programs.streams.remove(stream)),
                 Output::Sync => self.under_way.push_back((arrival, process, MachineInput::Synced)),
-                Output::DiskError(_) | Output::Ended(_) => unreachable!("disks fail only during a run"),
-                Output::Stopped(stop) => return Err(stop),
+                Output::DiskError(_) => unreachable!("disks fail only during a run"),
+                Output::Ended(stop) | Output::Stopped(stop) => return Err(stop),
                 Output::Prepared => self.end(process)?,
             }
         }

@@ -16,7 +16,7 @@ use fencepost_model::{
     ProgramFlaw, Roster, Span, TcpSchedule, UnclearReason,
 };
 use fencepost_sim::Interruption;
-use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::collections::{BTreeMap, VecDeque};
 use std::hash::Hash;
 use std::path::PathBuf;
 use std::sync::Arc;
@@ -77,7 +77,7 @@ pub(crate) enum Output {
     Sync,
     /// A write or a sync has failed, in the story's words.
     DiskError(String),
-    /// A program that has had a disk error has ended. This is its failure, unless the error excuses it.
+    /// A program has ended. This is its failure, unless a disk error or an emptied disk excuses it.
     Ended(Stop),
     /// The run cannot go on. This follows the last lines of the program.
     Stopped(Stop),
@@ -121,8 +121,6 @@ pub(crate) struct Programs {
     all: BTreeMap<ProcessId, Program>,
     leader_text: Option<String>,
     is_preparing: bool,
-    /// The programs that have had a disk error.
-    with_disk_error: BTreeSet<ProcessId>,
     /// Twice the median latency of the scenario.
     usual_round_trip: Span,
     tcp_schedule: TcpSchedule,
@@ -201,7 +199,6 @@ impl Programs {
             all,
             leader_text,
             is_preparing,
-            with_disk_error: BTreeSet::new(),
             usual_round_trip,
             tcp_schedule: TcpSchedule { is_like_linux: plan.has_linux_tcp(), ..TcpSchedule::default() },
             streams: Streams::default(),
@@ -361,15 +358,9 @@ impl Programs {
                 MachineOutput::TimedOut { stream } => Output::TimedOut(stream),
                 MachineOutput::Sync => Output::Sync,
                 MachineOutput::Ended(ProgramExit::Code(0)) if self.is_preparing => Output::Prepared,
-                MachineOutput::DiskError(what) => {
-                    self.with_disk_error.insert(process);
-                    Output::DiskError(what)
-                }
-                MachineOutput::Ended(exit) if self.with_disk_error.contains(&process) => {
-                    Output::Ended(self.failed(process, ProgramFlaw::Ends, &exit.to_string()))
-                }
+                MachineOutput::DiskError(what) => Output::DiskError(what),
                 MachineOutput::Ended(exit) => {
-                    Output::Stopped(self.failed(process, ProgramFlaw::Ends, &exit.to_string()))
+                    Output::Ended(self.failed(process, ProgramFlaw::Ends, &exit.to_string()))
                 }
                 MachineOutput::Busy => Output::Stopped(self.failed(
                     process,

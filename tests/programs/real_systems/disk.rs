@@ -2,6 +2,7 @@
 
 use super::faults::broken;
 use super::{system_file, toy, unwrapped};
+use crate::support::TempProject;
 
 /// Several crashes, because a power cut may lose nothing.
 fn crashes(kind: &str) -> String {
@@ -64,4 +65,16 @@ fn corrupt_and_wipe_harm_synced_files_and_can_be_tolerated() {
     let project = toy("none", &crashes("wipe"));
     project.write("systems/toy.toml", system_file("none") + "tolerates = ['disk-error', 'corrupt', 'wipe']");
     project.run("run case").expect(1, &["fencing"]);
+}
+
+#[test]
+#[ignore = "needs tracing, examples, etcd"]
+fn a_member_of_etcd_may_refuse_to_start_on_an_empty_disk() {
+    let project = TempProject::new();
+    project.write(
+        "case.toml",
+        "title = 'An empty disk'\nlock = 'real-etcd'\nseeds = 1\nlength = '12s'\nclients.count = 2\n\
+         fault = [{ at = '4s', wipe = { who = 'follower', restart-after = '1s' } }]",
+    );
+    project.run("replay case.toml@0 --html -").expect(0, &["refused to go on after a disk was emptied"]);
 }
