@@ -67,7 +67,9 @@ fn run(project: &TempProject, seed: u64) -> Vec<Value> {
     let summary = events.pop().unwrap_or_else(|| panic!("{}", output.stderr));
     let fates = summary["fates"].as_array().unwrap_or_else(|| panic!("{summary}"));
     assert!(fates.iter().all(|fate| fate["fired"].is_object()), "a fault did not fire: {fates:?}");
-    events.truncate(events.iter().position(|it| it["event"] == "calm-tail").expect("the run is complete"));
+    let healed =
+        events.iter().find(|it| it["event"] == "calm-tail").expect("the run is complete")["at"].as_u64();
+    events.retain(|it| it["at"].as_u64() < healed);
     let time_of = |name: &str| events.iter().find(|it| it["event"] == name)?["at"].as_f64();
     if let (Some(promoted), Some(demoted)) = (time_of("promoted"), time_of("demoted")) {
         println!("model: {:.1} s from promotion to demotion", (demoted - promoted) / 1e9);

@@ -135,7 +135,8 @@ fn a_client_that_waits_out_the_pause_gets_the_lock_from_the_old_primary() {
 fn a_primary_that_is_demoted_during_the_pause_grants_nothing() {
     let real = fail_over(Some(PAUSE), Duration::from_secs(60), RedisCluster::demote);
     let settings = &format!("{SETTINGS}, command-timeout = '60s'");
-    let faults = ["at = '93s', failover = { pause-writes = '15s', demote = true }"];
+    // The real rival asks once the holder has its answer. So this pause has to end before the model's rival comes.
+    let faults = ["at = '93s', failover = { pause-writes = '4s', demote = true }"];
     Model { settings, ..model(&faults) }.assert_agrees(real, HARMLESS);
 }
 
