@@ -75,7 +75,14 @@ mod tests {
         }
         for page in pages.iter().filter(|page| WITH_ADVICE.contains(&page.category)) {
             let advice = of(page.category).filter(|term| term.name == page.name && term.rows.len() == 3);
-            assert_eq!(advice.count(), 1, "{:?} {}", page.category, page.name);
+            // The advice about a fault is a part of its declaration.
+            assert_eq!(
+                advice.count(),
+                usize::from(page.category != Category::Fault),
+                "{:?} {}",
+                page.category,
+                page.name
+            );
             assert!(page.render().lines().count() >= 7, "{}", page.render());
         }
     }
@@ -89,7 +96,9 @@ mod tests {
 
     #[test]
     fn every_command_can_be_typed() {
-        for (_, command) in ALL.iter().flat_map(|term| &term.rows).filter(|(label, _)| label == "try") {
+        let of_terms = ALL.iter().flat_map(|term| &term.rows).filter(|(label, _)| label == "try");
+        let of_faults = fencepost_model::FaultKind::ALL.iter().map(|(kind, ..)| kind.facts().example);
+        for command in of_terms.map(|(_, command)| command.as_str()).chain(of_faults) {
             assert!(Cli::try_parse_from(command.split(' ')).is_ok(), "{command}");
         }
     }
