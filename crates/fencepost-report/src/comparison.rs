@@ -105,7 +105,7 @@ pub(crate) fn margin_in_words(MarginChange { before, now, .. }: &MarginChange) -
     format!("margin of {}: {} before, {now} now", before.harm().word(), words(before))
 }
 
-/// Describes a change: `held before, broke now inside the claims (0 of 9 runs before, …)`.
+/// Describes a change: `passed before, broke now inside the claims (0 of 9 runs before, …)`.
 pub fn change_in_words(change: &PropertyChange) -> String {
     let [(was, of), (is, of_now)] = change.counts;
     let before = format!("{} of {}", thousands(was), counted(of, "run"));

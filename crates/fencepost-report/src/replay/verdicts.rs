@@ -24,17 +24,19 @@ pub(super) fn other_verdicts(replayed: &Replayed, is_verbose: bool) -> String {
         let line = wrapped("", "  ", &format!("{property} {verb} unclear: {why}"), TEXT - 2);
         text += &format!("{} {line}\n", paint(UNCLEAR, "?"));
     }
-    if !is_verbose {
-        let is_clean = text.is_empty() && run.violations().next().is_none();
-        return if is_clean {
-            format!("{} no property was violated in this run\n\n", paint(GOOD, "✓"))
-        } else {
-            text
-        };
+    let mut groups = Vec::new();
+    if is_verbose {
+        groups.push((run.judged(&Verdict::Holds), "passed in this run".to_owned(), GOOD, "✓"));
+    } else if text.is_empty() && run.violations().next().is_none() {
+        text += &format!("{} no property was violated in this run\n", paint(GOOD, "✓"));
+    } else {
+        return text;
     }
-    let (held, lacking) = (run.judged(&Verdict::Holds), run.judged(&Verdict::NotOffered));
-    let why_lacking = format!("not {}", why_lacking(replayed));
-    let groups = [(held, "passed in this run", GOOD, "✓"), (lacking, &why_lacking, MUTED, "-")];
+    // A clean run always says what could not be seen.
+    let why_lacking = why_lacking(replayed);
+    if is_verbose || why_lacking != OFFERED {
+        groups.push((run.judged(&Verdict::NotOffered), format!("not {why_lacking}"), MUTED, "-"));
+    }
     for (names, label, style, mark) in groups {
         if !names.is_empty() {
             let line = wrapped("", "  ", &format!("{label}: {names}"), TEXT - 2);
@@ -43,6 +45,8 @@ pub(super) fn other_verdicts(replayed: &Replayed, is_verbose: bool) -> String {
     }
     text + "\n"
 }
+
+const OFFERED: &str = "offered by this lock";
 
 /// The reason why some properties were not judged, to follow the word "not".
 pub(super) fn why_lacking(replayed: &Replayed) -> &'static str {
@@ -53,7 +57,7 @@ pub(super) fn why_lacking(replayed: &Replayed) -> &'static str {
         _ if replayed.plan.faults.iter().any(|it| it.what.facts().exceeds.is_some()) => {
             "seen by clients after the operation, or not offered"
         }
-        _ => "offered by this lock",
+        _ => OFFERED,
     }
 }
 
