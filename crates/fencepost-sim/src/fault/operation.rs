@@ -13,11 +13,11 @@ use std::rc::Rc;
 #[doc(hidden)]
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum WriteBlock {
-    /// Those that add data fail.
+    /// Writes fail if they add data.
     Full,
-    /// All fail.
+    /// Every write fails.
     Refused,
-    /// None is answered.
+    /// Writes get no answer.
     Paused,
 }
 

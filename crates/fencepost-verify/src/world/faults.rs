@@ -102,7 +102,7 @@ impl<'a> Incident<'a> {
         let Frame { dice, subject, kind: world, has_datagrams, is_tame, .. } = self.frame;
         let weight = |kind| match kind {
             _ if *is_tame && !subject.is_tolerated(kind) => 0,
-            // Those that a lock claims to survive have worlds of their own.
+            // Operations are tested in the maintenance worlds, if the lock claims to survive them.
             fencepost_model::any_operation_kind!() => 0,
             // Services meet these in the worlds that aim at their protocol.
             DiskError | Corrupt | Wipe => {

@@ -1,4 +1,4 @@
-//! What operators do to a key-value server.
+//! Applies maintenance operations to a key-value server.
 
 use super::{FILE, FailoverMessage, Input, KvServer, PAUSE_TIMER, ReplicationEvent, arm};
 use crate::stores::kv::keyspace::{KeyState, Keyspace};

@@ -1,4 +1,4 @@
-//! What operators do to a replicated log, and how its members behave once some of them have lost data.
+//! Applies maintenance operations to a replicated log, and handles members that have lost data.
 
 use super::{EXIT, LogServer};
 use crate::stores::log::membership::{Membership, OperatorStep, id_of, place_of};

@@ -1,4 +1,4 @@
-//! What operators do to a server of registers.
+//! Applies maintenance operations to a register server.
 
 use super::{Acceptor, FILE, RegisterServer, SyncPolicy, log};
 use crate::stores::register::Version;

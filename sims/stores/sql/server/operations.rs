@@ -1,4 +1,4 @@
-//! What operators do to a database.
+//! Applies maintenance operations to a database.
 
 use super::{LocksKept, LoggedCommit, Role, SqlServer};
 use crate::stores::sql::{RowStatement, RowWrites, Statement};
