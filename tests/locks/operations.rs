@@ -145,6 +145,31 @@ fn a_fault_that_can_have_no_effect_says_so() {
 }
 
 #[test]
+fn a_later_deployment_does_not_hide_an_ignored_one() {
+    let faults = "{ at = '1s', deploy = { who = 'clients', identity = 'same' } },
+                  { at = '6s', deploy = { who = 'clients' } }";
+    let is_ignored = |variant| run(variant, faults, 0).fault_outcomes[0] == FaultOutcome::NotOffered;
+    assert!(is_ignored("lock = 'etcd'"));
+    assert!(!is_ignored("lock = 'kubernetes'"));
+}
+
+/// `[expect]` cannot name the length of an outage.
+#[test]
+fn two_fixes_shorten_the_outages_of_their_incidents() {
+    for text in [
+        include_str!("../../scenarios/operations/rollout-waits-for-lease.toml"),
+        include_str!("../../scenarios/operations/store-refuses-release.toml"),
+    ] {
+        let scenario = parse_scenario("test", text);
+        let outage = |variant| {
+            let of_seed = |seed| run_plan(&scenario.plan(variant, seed)).judgement.longest_outage;
+            (0..scenario.seeds).map(of_seed).max().unwrap()
+        };
+        assert!(outage("incident") > outage("fix").saturating_mul(4), "{text}");
+    }
+}
+
+#[test]
 fn a_wrong_use_is_an_error_at_its_line() {
     for (faults, message) in [
         ("{ at = '2s', restore = {} }", "before any backup"),

@@ -57,6 +57,7 @@ impl WorldState {
 
     pub(super) fn deploy(&mut self, fault: u32, clients: &[ProcessId], restart_after: Span) {
         let deployment = Rc::new(self.deployment(fault));
+        self.faults.operations.all_deployments.push(deployment.clone());
         if clients.len() == self.plan.clients.len() {
             let probe = self.process_named(PROBE);
             self.faults.operations.deployments.insert(probe, deployment.clone());
@@ -94,7 +95,7 @@ impl WorldState {
 
     /// Marks a deployment as not offered if the lock has never asked for a part of it. Called when the run is over.
     pub fn note_ignored_deployments(&mut self) {
-        for deployment in self.faults.operations.deployments.values() {
+        for deployment in &self.faults.operations.all_deployments {
             if deployment.identity.is_ignored() || deployment.servers.is_ignored() {
                 self.faults.states[deployment.fault as usize].outcome = FaultOutcome::NotOffered;
             }

@@ -38,6 +38,8 @@ pub(crate) struct Operations {
     /// By fault: the processes that a rolling restart has yet to reach.
     rolling: BTreeMap<u32, VecDeque<ProcessId>>,
     pub(super) deployments: BTreeMap<ProcessId, Rc<Deployment>>,
+    /// Every deployment so far, including the replaced ones.
+    pub(super) all_deployments: Vec<Rc<Deployment>>,
 }
 
 impl Operations {
