@@ -70,3 +70,23 @@ fn each_error_names_the_file_and_the_key_and_no_other_value() {
         );
     }
 }
+
+#[test]
+fn errors_quote_the_job_file_as_it_is_written() {
+    let project = TempProject::new();
+    project.write("a.yml", "work: 20s\nlease: 0s\ngate: hunter2\n");
+    let [work, lease, gate] =
+        ["work", "lease", "gate"].map(|key| format!("{key} = {{ from = 'a.yml', key = '{key}' }}"));
+    project.write("lock.toml", format!("lock = 'redis'\n{gate}\n[job]\n{work}\n{lease}\nservers = 'many'\n"));
+    let errors = project.run("compare lock.toml").stderr;
+    for part in [
+        "`lease` in `a.yml`, line 2, is not valid as `job.lease`",
+        "too short",
+        &lease,
+        &gate,
+        "lock.toml:6:11",
+    ] {
+        assert!(errors.contains(part), "{part}: {errors}");
+    }
+    assert!(!errors.contains(SECRET), "{errors}");
+}

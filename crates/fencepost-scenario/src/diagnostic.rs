@@ -51,6 +51,17 @@ impl Diagnostics {
         )
     }
 
+    /// Moves the errors to another text of the same file. `relocate` corrects each error's position.
+    #[doc(hidden)]
+    #[must_use]
+    pub fn moved_to(self, text: &str, relocate: impl Fn(Diagnostic) -> Diagnostic) -> Diagnostics {
+        Diagnostics {
+            text: text.to_owned(),
+            entries: self.entries.into_iter().map(relocate).collect(),
+            ..self
+        }
+    }
+
     /// The number of errors, including those that were counted but not kept.
     pub fn len(&self) -> usize {
         self.entries.len() + self.left_out

@@ -65,12 +65,14 @@ impl LoadedJob {
 
     pub fn of_text(catalogue: &Catalogue, path: &Path, text: &str) -> Result<LoadedJob, Refused> {
         let vocabulary = catalogue.vocabulary();
-        let references::Resolved { text, origins, mut notes } = references::resolve(path, text, &vocabulary)?;
+        let resolved = references::resolve(path, text, &vocabulary)?;
         let log = |name: &str| {
             let log = TextFile::LOG.read_through(&path.with_file_name("").join(name), unpacked);
             log.map(String::into_bytes).map_err(|error| error.to_string())
         };
-        let mut file = parse_job(&path.display().to_string(), &text, &vocabulary, &log)?;
+        let mut file = parse_job(&path.display().to_string(), &resolved.text, &vocabulary, &log)
+            .map_err(|errors| errors.moved_to(text, |error| resolved.relocate(error)))?;
+        let references::Resolved { text, origins, mut notes, .. } = resolved;
         let JobNumbers { lease, renew, servers, .. } = file.numbers;
         let mut locks = Vec::from_iter(file.locks.iter().map(|it| it.advice.variant.clone()));
         let job = Job { lease, renew, servers, ..Job::default() };

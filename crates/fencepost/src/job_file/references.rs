@@ -7,6 +7,7 @@ use fencepost_scenario::{Diagnostic, Diagnostics, Vocabulary};
 use fencepost_sweep::Refused;
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::path::Path;
 use toml_edit::Value;
 
@@ -44,15 +45,43 @@ impl Problem {
     }
 }
 
+#[derive(Default)]
 pub(super) struct Resolved {
     /// All other lines keep their numbers.
     pub text: String,
     pub origins: BTreeMap<Vec<String>, Place>,
     pub notes: Vec<String>,
+    /// From the end of the file to its start.
+    replacements: Vec<Replacement>,
+}
+
+/// A reference that was replaced by its value.
+struct Replacement {
+    /// The position in the job file as it is written.
+    reference: Range<usize>,
+    value_length: usize,
+    /// The message for an error in the value. Unlike the parser's message, it does not quote the value.
+    message: String,
+}
+
+impl Resolved {
+    /// Turns an error in `text` into an error in the job file as it is written.
+    pub fn relocate(&self, mut error: Diagnostic) -> Diagnostic {
+        for Replacement { reference, value_length, message } in self.replacements.iter().rev() {
+            let value = reference.start..reference.start + value_length;
+            if value.contains(&error.span.start) {
+                return Diagnostic { span: reference.clone(), message: message.clone(), ..error };
+            }
+            let shift =
+                |at: usize| if at > value.start { reference.end + at.saturating_sub(value.end) } else { at };
+            error.span = shift(error.span.start)..shift(error.span.end);
+        }
+        error
+    }
 }
 
 pub(super) fn resolve(path: &Path, text: &str, vocabulary: &Vocabulary) -> Result<Resolved, Refused> {
-    let mut resolved = Resolved { text: text.to_owned(), origins: BTreeMap::new(), notes: Vec::new() };
+    let mut resolved = Resolved { text: text.to_owned(), ..Resolved::default() };
     let mut references = Vec::from_iter(entries(text).into_iter().filter(is_reference));
     references.sort_by_key(|entry| std::cmp::Reverse(entry.item.span().map(|span| span.start)));
     for Entry { path: keys, item, .. } in references {
@@ -81,12 +110,13 @@ pub(super) fn resolve(path: &Path, text: &str, vocabulary: &Vocabulary) -> Resul
                 .placeholder
                 .map(|name| format!("{source} is the default for `{name}`, which a deployment may set")),
         );
+        let message = format!("{source}, line {}, is not valid as `{}`", found.line, keys.join("."));
         resolved
             .origins
             .insert(keys, Place { file: file.display().to_string(), line: found.line, key: reference.key });
-        resolved
-            .text
-            .replace_range(span.clone(), &format!("{value}{}", "\n".repeat(written.matches('\n').count())));
+        let value = format!("{value}{}", "\n".repeat(written.matches('\n').count()));
+        resolved.text.replace_range(span.clone(), &value);
+        resolved.replacements.push(Replacement { reference: span, value_length: value.len(), message });
     }
     Ok(resolved)
 }
