@@ -158,3 +158,15 @@ fn a_closed_pipe_causes_no_panic() {
     let stderr = CommandOutput::of(command("run trivial --seeds 200").stdout(closed)).stderr;
     assert!(!stderr.contains("panicked"), "{stderr}");
 }
+
+#[test]
+fn a_cure_that_fails_is_not_printed() {
+    let project = TempProject::new();
+    for (lock, is_cured) in [("redis", true), ("always", false)] {
+        project
+            .write("a.toml", format!("title = 'Rivals'\ncure = 'a lock'\nseeds = 2\nlocks = ['{lock}']\n"));
+        let output = project.run("run a.toml");
+        assert_eq!(output.code == 0, is_cured, "{}", output.stdout);
+        assert_eq!(output.stdout.contains("Prevented by: a lock"), is_cured, "{}", output.stdout);
+    }
+}

@@ -10,7 +10,7 @@ mod unexpected;
 
 use crate::formatting::counted;
 use crate::paint::{HEAD, paint};
-use fencepost_sweep::{NotRepeated, PropertyResult, Row, RunEvent, Selection, Started};
+use fencepost_sweep::{NotRepeated, PropertyResult, Row, RowStatus, RunEvent, Selection, Started};
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Verbosity {
@@ -144,9 +144,10 @@ impl SweepReport {
         let rows = &self.rows[self.printed..];
         let Some(first) = rows.first() else { return String::new() };
         let texts = self.texts(&first.scenario);
+        let is_as_expected = rows.iter().all(|row| row.status <= RowStatus::Deferred);
         let text = match texts {
             _ if self.is_overview() => overview::line(texts, rows),
-            Some(texts) if self.verbosity != Verbosity::Quiet && !texts.cure.is_empty() => {
+            Some(texts) if self.verbosity != Verbosity::Quiet && is_as_expected && !texts.cure.is_empty() => {
                 format!("  Prevented by: {}\n", texts.cure)
             }
             _ => String::new(),
