@@ -153,7 +153,12 @@ pub const PAUSES: TableSpec = TableSpec {
             "a log or a list of pauses, or its parts, relative to the advice file; replaces the quantiles and `count`",
         ),
         key("unit", Text, "from the heading", "the unit of bare numbers in a list of pauses, such as `ms`"),
-        key("column", Text, "from the headings", "the heading of the column with the pauses"),
+        key(
+            "column",
+            Text,
+            "from the headings",
+            "the heading of the column with the pauses, such as `duration`",
+        ),
         MIN,
         P50,
         P75,

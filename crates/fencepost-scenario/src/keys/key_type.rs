@@ -249,9 +249,13 @@ impl KeyType {
 }
 
 impl super::KeySpec {
-    /// A line of TOML that sets this key to an example value.
+    /// A line of TOML that sets this key to an example value. A text is the one that its description quotes, if any.
     pub fn example(&self, vocabulary: &Vocabulary) -> String {
-        format!("{} = {}", self.name, self.takes.example(self.default, vocabulary))
+        let value = match (&self.takes, self.about.split('`').nth(1)) {
+            (KeyType::Text, Some(quoted)) => format!("\"{quoted}\""),
+            _ => self.takes.example(self.default, vocabulary),
+        };
+        format!("{} = {value}", self.name)
     }
 }
 
@@ -271,6 +275,7 @@ impl KeyType {
             KeyType::Ppm { .. } => "\"200ppm\"".to_owned(),
             KeyType::Rate => "\"5%\"".to_owned(),
             KeyType::Time { .. } if is_value && default != "0s" => format!("\"{default}\""),
+            KeyType::Time { min, .. } if *min > Span::from_millis(500) => format!("\"{min}\""),
             KeyType::Time { .. } => "\"500ms\"".to_owned(),
             KeyType::Distribution { .. } if default.starts_with('{') => default.to_owned(),
             KeyType::Distribution { .. } => "{ min = \"1s\", max = \"4s\" }".to_owned(),

@@ -112,7 +112,12 @@ fn claims(vocabulary: &Vocabulary, lock: &Descriptor) -> Vec<Claim> {
 
 /// Lists the assumptions of a claim.
 fn describe(claim: &Claim) -> String {
-    let alternative = |bounds: &Alternative| bounds.iter().map(assumed).collect::<Vec<_>>().join(", ");
+    let alternative = |bounds: &Alternative| {
+        let is_strictest = |bound: &&Bound| {
+            bounds.iter().all(|it| it.assumption != bound.assumption || it.limit >= bound.limit)
+        };
+        bounds.iter().filter(is_strictest).map(assumed).collect::<Vec<_>>().join(", ")
+    };
     let alternatives: Vec<String> = claim.alternatives.iter().map(alternative).collect();
     format!("if: {}", alternatives.join("; or if: "))
 }
