@@ -25,7 +25,9 @@ fn describe(exceeded: &Exceeded) -> String {
         Assumption::RenewalsGetThrough => format!("{by} did not reach the store for too long ({size})"),
         Assumption::WorkWithinLease => format!("{by} worked for longer than its lease ({size})"),
         Assumption::DurableNodes => format!("{by} lost data in a restart"),
-        Assumption::SynchronousReplication => format!("a failover lost data of {by}"),
+        Assumption::SynchronousReplication => {
+            format!("after a failover, the new primary lacked writes of {by}")
+        }
         Assumption::SessionSurvives => format!("the holder's session at {by} ended"),
         Assumption::ClientClocksAgree => format!("the clock of {by} was wrong ({size})"),
         Assumption::DataIsKept => format!("{by} was emptied, or restored from a backup"),

@@ -141,6 +141,9 @@ fn overlap_sentence(property: &str, evidence: &Evidence, roster: &Roster) -> Str
     let (lock, first, second) = (roster.lock(*lock), roster.owner(*first_owner), roster.owner(*second_owner));
     let began = from.in_seconds();
     let time = match until {
+        Some(until) if until.since(*from) < Span::from_millis(1) => {
+            format!("for less than 1 ms (at {began})")
+        }
         Some(until) => format!("for {} ({began} to {})", until.since(*from).in_seconds(), until.in_seconds()),
         None => format!("from {began} to the end of the run"),
     };
@@ -191,7 +194,7 @@ fn no_progress(evidence: &Evidence, roster: &Roster) -> String {
         Evidence::Outage { lock, since, lasted, .. } => {
             let (lock, lasted, since) = (roster.lock(*lock), lasted.in_seconds(), since.in_seconds());
             format!(
-                "nobody got `{lock}` for {lasted}, from {since} on, although enough servers were healthy and connected"
+                "nobody got `{lock}` for at least {lasted}, from {since} on, although enough servers were healthy and connected"
             )
         }
         Evidence::DeadHolder { lock, tenure, owner, since, bound } => {
@@ -377,6 +380,15 @@ mod tests {
 
     fn first_violation(property: &str) -> Violation {
         testing::judgement().of(property).expect("the test run judges this property").violations()[0].clone()
+    }
+
+    #[test]
+    fn a_very_short_overlap_is_not_rounded_to_zero() {
+        let mut evidence = first_violation(property_name::EXCLUSIVE_BELIEF).evidence;
+        let Evidence::Overlap { from, until, .. } = &mut evidence else { panic!("{evidence:?}") };
+        *until = Some(*from + Span(200_000));
+        let sentence = overlap_sentence(property_name::EXCLUSIVE_BELIEF, &evidence, &testing::roster());
+        assert!(sentence.ends_with("for less than 1 ms (at 9.431s)"), "{sentence}");
     }
 
     #[test]

@@ -139,6 +139,9 @@ impl<'a> AdviseCommand<'a> {
                 }
                 if is_checked || !advice.floor.is_empty() || advice.keeps_lock_floor.is_some() {
                     print(&report::verdict(advice, old, &shortfalls));
+                    if !self.args.gate && !shortfalls.is_empty() {
+                        print("  The exit code shows this failure only with `--gate`.\n");
+                    }
                 }
                 if let Some(path) = &path {
                     print(&format!("\nNext   fencepost replay {}\n", quoted_path(path)));

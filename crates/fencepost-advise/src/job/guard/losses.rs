@@ -114,7 +114,7 @@ pub(super) fn notices(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<No
         let asks_nothing = *floor == Floor::UpTo(Span::ZERO);
         let (level, text) = match now.column(key).map(|it| (&it.tolerated, it.tried)) {
             Some((Tolerated::All, _)) if asks_nothing => {
-                (Improvement, "accepts a harm that is gone".to_owned())
+                (Improvement, "allows a harm that no longer occurs".to_owned())
             }
             _ if asks_nothing => continue,
             None => (Unclear, "cannot be checked, because this lock has no such column".to_owned()),

@@ -11,7 +11,7 @@ pub(crate) struct RunArgs {
     /// Scenario files, folders, ids, `scenario/variant`, or globs [default: the suites
     /// `regressions`, `smoke` and `classics`]
     pub what: Vec<String>,
-    /// Show locks as rows and faults as columns, confirm each `held` by a search, and write a page
+    /// Show locks as rows and faults as columns, confirm each `no harm` by a search, and write a page
     #[arg(long)]
     pub grid: bool,
     /// Only ask what happens: ignore the violations under `[expect]`, and exit with 1 only if a
