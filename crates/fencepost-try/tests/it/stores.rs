@@ -51,7 +51,10 @@ until [ $(all "SET lock $$ NX EX 4" | grep -c OK) -ge {majority} ]; do
     for port in {list}; do [ "$(on $port "GET lock")" = $$ ] && on $port "DEL lock"; done
     sleep 0.5
 done
-n=$(on 6379 "GET n"); sleep 1; on 6379 "SET n $((n + 1))"
+n=$(on 6379 "GET n")
+[ -n "$n" ] || exit 1
+sleep 1
+[ "$(on 6379 "SET n $((n + 1))")" = +OK ] || exit 1
 all "DEL lock"
 "#
     )));
@@ -125,7 +128,7 @@ fn a_majority_survives_a_lost_request_or_a_restart_but_not_both() {
 fn long_sweep_only_pairs_of_faults_break_a_majority() {
     let mut test = with_lock_on(&[6380, 6381, 6382]);
     (test.setup.uses_model, test.kinds, test.depth) = (true, vec![FaultType::Cut, FaultType::Restart], 1);
-    assert!(!loses_update(&test.search()));
+    assert_eq!(damage(&test.search()), None);
     assert!(loses_update(&Test { depth: 2, ..test }.search()));
 }
 
