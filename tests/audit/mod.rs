@@ -110,6 +110,12 @@ fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
     assert!(matches!(answer.margin(Harm::Data).unwrap().safe, Some(Safe::UpTo(0.8..0.936))), "{answer:?}");
 }
 
+/// If the partition begins just before the write, it outlasts the write's last retransmission.
+#[test]
+fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {
+    assert_eq!(Answer::of("drawn", &drawn(9, 439).text()).worst, Some(Harm::Data));
+}
+
 /// Each new leader starts the lease again. A longer partition would let it run out.
 #[test]
 fn partitions_that_end_just_before_the_lease_keep_a_dead_lock_alive() {

@@ -13,7 +13,7 @@ use std::mem::discriminant;
 
 /// The number of occurrences of one kind of event that count as distinct: one for the holder, and one for its rival.
 const OCCURRENCES: u32 = 2;
-const JUST: Span = Span::from_micros(10);
+pub(super) const JUST: Span = Span::from_micros(10);
 
 /// An end of a fault, by which it is recognised in other runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -2,6 +2,7 @@
 //! story.
 
 mod crowds;
+mod early_starts;
 mod near_misses;
 mod several_faults;
 
@@ -66,6 +67,7 @@ impl Survey {
         if sample == PlaceSample::All {
             surveyor.near_misses()?;
             surveyor.before_last_write()?;
+            surveyor.early_starts()?;
             surveyor.overruns()?;
         }
         surveyor.several_faults()?;
