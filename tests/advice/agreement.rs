@@ -166,3 +166,10 @@ fn remedies_try_the_amount_that_did_harm() {
     let (number, advice) = accepted_files(202_018).next().expect("the generator is endless");
     assert_eq!(check_file(number, &advice), Ok(()));
 }
+
+#[test]
+fn a_formula_counts_the_call_to_a_provider() {
+    let text = "lock = 'redis'\nsettings.ttl = '5s'\nprovider = 'once-per-key'\nenvironment.holds.max = '3s'";
+    let advice = parse_advice("lock.toml", text, &CATALOGUE.vocabulary(), &|_| unreachable!()).unwrap();
+    assert_eq!(compare(text, &advice, PlaceSample::All), Ok(()));
+}

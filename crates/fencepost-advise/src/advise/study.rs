@@ -163,7 +163,10 @@ impl<'a> Study<'a> {
     /// Like [`Study::formula`], for another configuration of the lock in the same environment.
     pub fn formula_of(&self, variant: &Variant, hazard: Hazard) -> Option<Tolerance> {
         let Plan { mut workload, network, .. } = self.scenario.plan(&self.variant().name, 0);
-        workload.hold = Distribution::constant(self.calm.hold.unwrap_or(Span::LONGEST));
+        // The holder connects to a provider and calls it, which takes two round trips that no formula counts.
+        let provider_call = variant.provider.map_or(Span::ZERO, |_| self.calm.round_trip.saturating_mul(2));
+        let hold = self.calm.hold.map_or(Span::LONGEST, |hold| hold + provider_call);
+        workload.hold = Distribution::constant(hold);
         (workload.commit, workload.provider) = (variant.commit, variant.provider);
         let context = ClaimContext { settings: &variant.settings, gate: variant.gate, workload: &workload };
         let (round_trip, retransmit) = (self.calm.round_trip, network.retransmit);
