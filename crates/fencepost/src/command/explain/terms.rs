@@ -50,6 +50,11 @@ pub(super) fn text(category: Category, name: &str) -> &'static str {
 /// Adds the labelled facts that `terms.txt` has for the page's term, if any.
 pub(super) fn with_rows(page: Page) -> Page {
     let term = of(page.category).find(|term| term.name == page.name);
+    // Real systems and users' own locks have no term.
+    if term.is_none() && page.category == Category::Lock {
+        let command = format!("fencepost verify {}", page.name);
+        return page.row("try", command);
+    }
     let rows = term.into_iter().flat_map(|term| &term.rows);
     rows.fold(page, |page, (label, value)| page.row(label, value))
 }
