@@ -156,12 +156,11 @@ fn a_lock_that_does_not_repeat_cannot_pass() {
     assert_eq!(fencepost::verify("mine", fickle).run().unwrap().exit, Exit::NotRepeated);
 }
 
-/// `cargo xtask shipped` runs each lock with the full effort.
 #[test]
 fn no_shipped_lock_is_blamed() {
     let locks =
         CATALOGUE.descriptors().map(|lock| lock.name).filter(|it| !["none", "always", "never"].contains(it));
-    assert_none_is_blamed(&Vec::from_iter(locks), crate::support::seeds(1, 20) as f64 / 400.0);
+    assert_none_is_blamed(&Vec::from_iter(locks), crate::support::seeds(1, 400) as f64 / 400.0);
 }
 
 /// redsync and go-lockfile can give two holders, and `advise` warns of that.
