@@ -210,16 +210,6 @@ fn concerns(subject: &Subject, switch: &Given, spec: &SettingSpec) -> bool {
     said(&[switch.clone(), value.clone()]) != said(&[value])
 }
 
-/// An option of a preset counts as the setting that it is mapped to.
-fn is_in_reach(subject: &Subject, (switch, _): &Given, spec: &SettingSpec) -> bool {
-    let preset = CATALOGUE.presets().iter().find(|preset| subject.is_preset && preset.name == subject.name);
-    let stands_for = |name: &str, setting: &str| {
-        let option = preset.and_then(|preset| preset.options.iter().find(|option| option.spec.name == name));
-        name.starts_with(setting) || option.is_some_and(|option| option.mapped_to.starts_with(setting))
-    };
-    !OUT_OF_REACH.iter().any(|(other, name)| stands_for(switch, other) && stands_for(spec.name, name))
-}
-
 /// Checks each setting beside the defaults, and beside the switches that `is_tried` selects. The gate tries
 /// switches for every fourth setting.
 fn check_all(is_preset: bool, is_tried: fn(&Subject, &Given, &SettingSpec) -> bool) {
@@ -253,11 +243,13 @@ fn every_option_of_every_preset_has_an_effect_or_is_named() {
 #[test]
 #[ignore = "needs --long"]
 fn long_sweep_every_setting_has_an_effect_or_is_named_beside_every_switch() {
-    check_all(false, is_in_reach);
+    check_all(false, |_, (switch, _), spec| {
+        !OUT_OF_REACH.iter().any(|(other, name)| other == switch && spec.name.starts_with(name))
+    });
 }
 
 #[test]
 #[ignore = "needs --long"]
 fn long_sweep_every_option_has_an_effect_or_is_named_beside_every_switch() {
-    check_all(true, is_in_reach);
+    check_all(true, |_, _, _| true);
 }
