@@ -355,6 +355,13 @@ fn check(suite: &Suite) {
     }
 }
 
+#[test]
+fn a_calm_column_stays_if_a_lock_offers_no_exclusion() {
+    let variants = VARIANTS.into_iter().filter(|(name, _)| ["redis", "optimistic"].contains(name)).collect();
+    let faults = FAULTS.into_iter().filter(|(id, _)| ["calmly", "killed"].contains(id)).collect();
+    check(&Suite { variants, faults, seeds: 1, options: vec!["--grid"] });
+}
+
 proptest! {
     #![proptest_config(ProptestConfig {
         cases: seeds(6, 150) as u32,

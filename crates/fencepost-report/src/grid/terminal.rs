@@ -7,7 +7,7 @@ use crate::formatting::list;
 use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
 use crate::width::{TEXT, two_columns, wrapped};
 use anstyle::Style;
-use fencepost_explore::grid::{CellVerdict, Grid, GridLock, GridTable};
+use fencepost_explore::grid::{Grid, GridLock, GridTable};
 use fencepost_sweep::store::quoted;
 
 /// The number of spaces between columns.
@@ -39,12 +39,12 @@ pub fn next_command(grid: &Grid) -> String {
 }
 
 fn of_table(table: &GridTable, width: usize) -> String {
-    // A scenario without faults needs a column only if something is wrong there.
+    // A scenario without faults needs no column if each of its cells would read `no harm`.
     let is_control = |index: &usize| {
         let mut cells = table.locks.iter().map(|lock| lock.cells[*index].as_ref());
         table.columns[*index].faults.is_empty()
             && table.columns.iter().any(|column| !column.faults.is_empty())
-            && cells.all(|cell| cell.is_some_and(|cell| cell.verdict() == CellVerdict::Held))
+            && cells.all(|cell| cell.is_some_and(words::is_unharmed))
     };
     let (controls, shown): (Vec<usize>, Vec<usize>) = (0..table.columns.len()).partition(is_control);
     let columns = |shown: &[usize], is_narrow| {

@@ -31,10 +31,15 @@ pub(crate) fn cell(cell: Option<&Cell>) -> Vec<(String, Tone)> {
             let rest = hides_doubt(cell).then(|| word(REST_UNCLEAR, Tone::Neutral));
             cell.failures.iter().map(failure).chain(rest).collect()
         }
-        CellVerdict::Held if cell.not_offered.contains(&Harm::Exclusion) => vec![word(DATA_SAFE, Tone::Good)],
-        CellVerdict::Held => vec![word(CellVerdict::Held.word(), Tone::Good)],
+        CellVerdict::Held if is_unharmed(cell) => vec![word(CellVerdict::Held.word(), Tone::Good)],
+        CellVerdict::Held => vec![word(DATA_SAFE, Tone::Good)],
         other => vec![word(other.word(), Tone::Neutral)],
     }
+}
+
+/// Checks that nothing broke, and that exclusion was among the things judged.
+pub(super) fn is_unharmed(cell: &Cell) -> bool {
+    cell.verdict() == CellVerdict::Held && !cell.not_offered.contains(&Harm::Exclusion)
 }
 
 /// Whether a reader would take the data for safe, although the runs do not show that.
