@@ -40,9 +40,12 @@ pub fn recipe(cure: Cure, lock: &str, store: DataStore) -> Option<&'static str> 
     })
 }
 
-/// The code for each store in which the data can be.
+/// The code for each store in which the data can be. The lock's own database comes first.
 pub fn recipes(cure: Cure, lock: &str) -> Vec<(DataStore, &'static str)> {
-    DataStore::ALL.iter().filter_map(|(store, ..)| Some((*store, recipe(cure, lock, *store)?))).collect()
+    let mut stores = Vec::from_iter(DataStore::ALL.iter().map(|(store, ..)| *store));
+    // The lock can share a transaction only with data in its own database.
+    stores.sort_by_key(|store| recipe(Cure::SameTransaction, lock, *store).is_none());
+    stores.into_iter().filter_map(|store| Some((store, recipe(cure, lock, store)?))).collect()
 }
 
 /// Says where a program finds the token of the model `lock`.
@@ -64,5 +67,17 @@ pub(crate) fn token_source(lock: &str) -> &'static str {
             "The token is a counter. Raise it with `INCR` in the script that sets the key."
         }
         _ => "The token is the number that comes with each grant of the lock.",
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_code_for_the_database_of_the_lock_comes_first() {
+        let first = |lock| recipes(Cure::VersionCheck, lock)[0].0;
+        assert_eq!(first("mysql-get-lock"), DataStore::Mysql);
+        assert_eq!(first("redis"), DataStore::Postgres);
     }
 }
