@@ -1,6 +1,7 @@
 //! Holds runs that skip idle periods against the same runs with every poll and heartbeat.
 
 use crate::support::{parse_scenario, run_plan};
+use fencepost_model::Span;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 
 /// Whether an update was lost, and the number of steps. The lease is 60 s, and the work takes 20 s.
@@ -26,6 +27,29 @@ fn skipping_keeps_the_verdict_and_saves_most_steps() {
                 assert_eq!((lost, lost_when_skipping), (is_harmful, is_harmful), "{lock}@{seed}, {pause} s");
                 assert!(2 * fewer_steps < steps, "{lock}@{seed}: {fewer_steps} of {steps} steps");
             }
+        }
+    }
+}
+
+/// The end of the session starts the lock-delay, so neither may be late. A rival asks every 5 s.
+#[test]
+fn skipping_does_not_prolong_the_outage_of_consul() {
+    for (ttl, has_node_check) in [(30, true), (60, true), (60, false), (600, true), (600, false)] {
+        for seed in 0..3 {
+            let [exact, skipping] = [false, true].map(|skips| {
+                let text = format!(
+                    "format = 5\ntitle = 'Idle'\nlength = '30s'\nclients.count = 2\n\
+                     [workload]\nhold = '20s'\npatience = '1h'\nper-owner = 1\nskip-idle = {skips}\n\
+                     [variant.it.lock]\npreset = 'consul-lock'\nSessionTTL = '{ttl}s'\nNodeChecks = {has_node_check}\n\
+                     [[fault]]\nat = '10s'\npower-cut = {{ who = 'holder' }}"
+                );
+                run_plan(&parse_scenario("idle", &text).plan("it", seed)).judgement.longest_outage
+            });
+            assert!(exact > Span::from_secs(15));
+            assert!(
+                skipping < exact + Span::from_secs(6),
+                "{ttl} s, seed {seed}: {skipping} against {exact}"
+            );
         }
     }
 }

@@ -141,6 +141,8 @@ impl StateMachine for ConsulState {
     type View = ConsulView;
     type Deadline = ConsulDeadline;
 
+    const HAS_CHAINED_DEADLINES: bool = true;
+
     fn apply(&mut self, command: ConsulCommand, entry: &mut AppliedEntry) -> ConsulAnswer {
         match command {
             ConsulCommand::Open(options) => {

@@ -83,6 +83,12 @@ impl<D: Copy + Ord> Deadlines<D> {
         (now < ends).then(|| ends.since(now))
     }
 
+    /// The first end of a deadline whose expiry has not been proposed.
+    pub fn next_end(&self) -> Option<Mono> {
+        let waiting = self.running.values().filter(|running| running.proposed.is_none());
+        waiting.map(|running| running.since + running.lasts).min()
+    }
+
     pub fn any_ends_by(&self, time: Mono) -> bool {
         self.running.values().any(|running| running.since + running.lasts <= time)
     }

@@ -44,6 +44,9 @@ pub trait StateMachine: 'static {
     /// Something that ends after a time, such as a lease.
     type Deadline: Copy + Ord + 'static;
 
+    /// Whether the end of one deadline can start another, as the end of a session starts Consul's lock-delay.
+    const HAS_CHAINED_DEADLINES: bool = false;
+
     /// Applies a command, and records the changes to keys in `entry`.
     fn apply(&mut self, command: Self::Command, entry: &mut AppliedEntry) -> Self::Answer;
 

@@ -9,6 +9,7 @@ mod backlog;
 mod client;
 mod consensus;
 mod deadlines;
+mod expiry;
 mod following;
 mod health_checks;
 mod journal;

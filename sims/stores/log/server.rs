@@ -35,12 +35,15 @@ const TICK: u32 = 0;
 const WATCH_ENDS: u32 = 1;
 /// The member has lost entries on which its leader counts.
 const EXIT: u32 = 2;
+/// A deadline has passed, unless it was renewed. Only needed if ticks can be late.
+pub(super) const EXPIRY: u32 = 3;
 
 enum Input<M: StateMachine> {
     Client(ReplyTo, LogRequestOf<M>),
     Message(Box<Message>),
     Renewal(ProcessId, Renewal<M::Deadline>),
     Tick,
+    Expiry,
 }
 
 /// A member of a log with the state machine `M`.
@@ -63,6 +66,8 @@ pub struct LogServer<M: StateMachine> {
     pub(super) health_checks: HealthChecks<M::Deadline>,
     /// The timers that run whether or not this member leads; `None` in plans that have none.
     pub(super) own_timers: Option<Deadlines<M::Deadline>>,
+    /// The time of the next timer `EXPIRY`; `None` if none is set.
+    pub(super) expiry_timer: Option<Mono>,
     /// Index of the last entry that was applied.
     pub(super) applied: u64,
     /// The last term in which this member reported that it became leader. Prevents reporting one election
@@ -104,6 +109,7 @@ impl<M: StateMachine> LogServer<M> {
             following: FollowerState::new(plan),
             health_checks: HealthChecks::new(plan),
             own_timers: plan.has_models_of_format_4().then(Deadlines::new),
+            expiry_timer: None,
             applied: 0,
             elected: 0,
             snapshots_sent: BTreeMap::new(),
@@ -138,6 +144,7 @@ impl<M: StateMachine> LogServer<M> {
         self.leading = LeaderState::new();
         self.following.clear();
         self.own_timers.iter_mut().for_each(Deadlines::forget);
+        self.expiry_timer = None;
         self.snapshots_sent.clear();
         self.no_vote_until = None;
         self.elected = 0;
@@ -178,6 +185,7 @@ impl<M: StateMachine> LogServer<M> {
             }
             Input::Renewal(from, renewal) => self.handle_renewal(world, from, renewal),
             Input::Tick => self.tick(world),
+            Input::Expiry => self.propose_expiries(world),
         }
     }
 
@@ -295,17 +303,8 @@ impl<M: StateMachine> LogServer<M> {
     fn tick(&mut self, world: &mut ServerContext<'_>) {
         self.raft_node().tick();
         self.report_lost_snapshots();
-        let (now, serves) = (world.mono(), self.raft_node().serves());
-        if serves && self.leading.deadlines.counted == Some(self.applied) {
-            self.health_checks.answer_for_paused(world, &mut self.leading.deadlines, now);
-        }
-        if serves || self.settings.defects.deposed_keeps_timers {
-            for deadline in self.leading.deadlines.take_expired(now, self.settings.election_timeout) {
-                let proposal = Proposal::Own(self.machine.command_at_deadline(deadline));
-                self.raft_node().propose_own(to_bytes(&proposal));
-            }
-        }
-        if serves && self.cluster.has_requests() {
+        self.propose_expiries(world);
+        if self.raft_node().serves() && self.cluster.has_requests() {
             self.serve_operator(world);
         }
         if self.settings.reads == ReadMode::Lease {
@@ -356,6 +355,7 @@ impl<M: StateMachine> LogServer<M> {
         let now = world.mono();
         if self.raft_node().serves() {
             self.update_timers(now);
+            self.set_expiry_timer(world);
             self.leading.answer_reads(world, &self.machine, self.applied, now);
             self.leading.answer_watches(world, &self.machine, self.applied, now);
         }
@@ -524,6 +524,10 @@ impl<M: StateMachine> Server for LogServer<M> {
         if timer == EXIT {
             world.stay_down_after_data_loss();
             return;
+        }
+        if timer == EXPIRY {
+            self.expiry_timer.take_if(|set| *set <= world.mono());
+            return self.receive(world, Input::Expiry);
         }
         if timer == WATCH_ENDS {
             if self.writing.is_none() {
