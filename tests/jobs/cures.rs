@@ -79,8 +79,12 @@ fn assert_keeps_its_promises(preset: &str) {
     }
 }
 
+/// `CURES_ONLY` selects presets with a list.
 #[test]
 fn each_printed_change_does_what_it_promises() {
+    if let Ok(list) = std::env::var("CURES_ONLY") {
+        return list.split(',').for_each(assert_keeps_its_promises);
+    }
     let presets = CATALOGUE.presets().iter().map(|preset| preset.name);
     presets.filter(|name| is_long() || *name == "redisson-rlock").for_each(assert_keeps_its_promises);
 }
