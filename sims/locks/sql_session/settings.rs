@@ -65,6 +65,16 @@ impl Setup {
         self.server.pooler == PoolMode::Transaction && self.client.scope == LockScope::Session
     }
 
+    /// Whether the session of a vanished client always times out before keepalives close its connection.
+    fn idle_timeout_comes_first(&self) -> bool {
+        let Setup { client, server } = self;
+        // A pooler's connection outlives the session, and a commit can wait for a standby without end.
+        if server.pooler == PoolMode::Transaction || server.has_standby() {
+            return false;
+        }
+        server.idle_timeout.is_some_and(|idle| client.lock_timeout + idle < server.keepalive_timeout())
+    }
+
     /// The longest time from the end of a session until its owner is told; `None` if it is not told.
     pub fn longest_unnoticed(&self) -> Option<Span> {
         Some(self.client.renew.filter(|_| self.client.loss_notice)? + self.client.command_timeout)
@@ -83,9 +93,15 @@ impl Setup {
 
 /// The settings that the lock ignores or replaces.
 pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
-    let Setup { client, server } = Setup::of(settings);
+    let setup = Setup::of(settings);
+    let Setup { client, server } = &setup;
     server
         .add_unused(Unused::of(settings))
+        .idle(
+            setup.idle_timeout_comes_first(),
+            &["keepalive-idle", "keepalive-interval", "keepalive-count"],
+            "the idle time-out ends a silent session sooner",
+        )
         .idle_without_renewal(settings, &["loss-notice"])
         .idle(client.scope != LockScope::Session, &["one-connection"], "the lock belongs to a transaction")
         .idle(true, &["isolation"], "the locked row never changes")

@@ -96,9 +96,14 @@ impl SqlSettings {
         self.replication != StandbyMode::None
     }
 
+    /// The silence after which TCP keepalives close a connection.
+    pub(crate) fn keepalive_timeout(&self) -> Span {
+        self.keepalive_idle + self.keepalive_interval.saturating_mul(self.keepalive_count)
+    }
+
     /// The longest time that the session of a client survives after its machine has vanished.
     pub(crate) fn longest_silence(&self) -> Span {
-        let keepalive = self.keepalive_idle + self.keepalive_interval.saturating_mul(self.keepalive_count);
+        let keepalive = self.keepalive_timeout();
         self.idle_timeout.map_or(keepalive, |idle| idle.min(keepalive))
     }
 

@@ -40,8 +40,31 @@ const KINDS_OF_RUNS: [(u64, &str, &str); 6] = [
     (90, LONG_OUTAGE, "hold = '1s'\nthink = '50s'"),
 ];
 
+/// The number of runs of these kinds.
+const MIXED_RUNS: usize = 90;
+
+/// A client to cut off, and the workload that gives it its part.
+type SilentClient = (&'static str, &'static str);
+
+const HOLDER: SilentClient = ("holder", "hold = '8050s'\npatience = '8100s'");
+const WAITER: SilentClient =
+    ("c3", "hold = '8050s'\npatience = '8100s'\nextend-every = '2500ms'\nlast-arrives = '200ms'");
+
+/// Partitions for one further run each. Two settings of TCP keepalives differ only if a partition ends between their
+/// last probes, which can be over two hours away.
+const LONG_SILENCES: [(SilentClient, &str); 8] = [
+    (HOLDER, "606500ms"),
+    (HOLDER, "1000s"),
+    (HOLDER, "7260s"),
+    (HOLDER, "7300s"),
+    (HOLDER, "7500s"),
+    (HOLDER, "8000s"),
+    (WAITER, "606500ms"),
+    (WAITER, "1000s"),
+];
+
 /// The number of runs in which two configurations must be alike to count as the same.
-const RUNS: usize = 90;
+const RUNS: usize = MIXED_RUNS + LONG_SILENCES.len();
 
 /// Settings without an effect that still change the bytes of a run.
 const ONLY_BYTES: [(&str, &str); 1] = [
@@ -50,10 +73,7 @@ const ONLY_BYTES: [(&str, &str); 1] = [
 ];
 
 /// Pairs of a switch and a setting that the lock uses as given, but only where these runs do not get to.
-const OUT_OF_REACH: [(&str, &str); 5] = [
-    // The session ends before the first keepalive, or is not the client's own.
-    ("idle-timeout", "keepalive-"),
-    ("pooler", "keepalive-"),
+const OUT_OF_REACH: [(&str, &str); 3] = [
     // Nobody has to wait long, or at all.
     ("lease-in", "retry-max"),
     ("mount", "retry-min"),
@@ -132,7 +152,14 @@ impl Configuration {
 }
 
 fn scenario(lock: &str, run: usize) -> Option<Scenario> {
-    let (length, faults, workload) = KINDS_OF_RUNS[run % KINDS_OF_RUNS.len()];
+    let partition;
+    let (length, faults, workload) = if run < MIXED_RUNS {
+        KINDS_OF_RUNS[run % KINDS_OF_RUNS.len()]
+    } else {
+        let ((who, workload), hold) = LONG_SILENCES[run - MIXED_RUNS];
+        partition = format!("[[fault]]\nat = '1s'\npartition = {{ who = '{who}', hold = '{hold}' }}\n");
+        (8100, partition.as_str(), workload)
+    };
     let text = format!(
         "title = 'Stress'\nlength = '{length}s'\nprogress-bound = '2s'\nclients.count = 3\nbudget.steps = 40000\n{faults}\
          [workload]\n{workload}\n[variant.it]\n{lock}\n"
