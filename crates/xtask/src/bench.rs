@@ -36,7 +36,7 @@ pub enum Measurement {
     Searches,
     /// Time and memory of `verify` on a Python library and one Redis, beside one run
     Library,
-    /// `compare` with leases of 30 s and 10 min beside an earlier release, and with each lock alone
+    /// `compare` with long leases and with each kind of server, beside random runs alone
     Leases,
     /// The start of a service under the tracer, beside a native start
     Start,

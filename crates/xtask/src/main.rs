@@ -97,7 +97,7 @@ enum Task {
     Gallery,
     /// Measure times, instructions and memory; fail if instructions or memory exceed their limits
     Bench {
-        /// Take only this measurement [default: all but `try` and `size`]
+        /// Take only this measurement [default: `times`, `instructions` and `memory`]
         #[arg(long, value_enum)]
         only: Option<bench::Measurement>,
     },

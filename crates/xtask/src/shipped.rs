@@ -107,7 +107,7 @@ fn suites(root: &Path) -> io::Result<Vec<String>> {
 }
 
 /// The names of all models and presets.
-pub fn locks(program: &Path) -> io::Result<Vec<String>> {
+fn locks(program: &Path) -> io::Result<Vec<String>> {
     let mut names = [listed(program, "locks")?, listed(program, "presets")?].concat();
     names.retain(|name| !name.starts_with("real-"));
     Ok(names)
