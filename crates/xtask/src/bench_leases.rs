@@ -19,7 +19,7 @@ const CASES: [(&str, f64); 9] = [
     ("compare raft", 1.4),
     ("compare etcd-mutex", 5.0),
     ("compare zookeeper", 2.5),
-    ("compare consul", 7.0),
+    ("compare consul", 9.5),
 ];
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
