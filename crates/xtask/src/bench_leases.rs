@@ -18,8 +18,8 @@ const CASES: [(&str, f64); 9] = [
     ("compare redis-failover", 7.0),
     ("compare raft", 1.4),
     ("compare etcd-mutex", 5.0),
-    ("compare zookeeper", 2.5),
-    ("compare consul", 9.5),
+    ("compare zookeeper", 2.0),
+    ("compare consul", 6.5),
 ];
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
