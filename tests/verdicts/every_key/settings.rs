@@ -47,8 +47,10 @@ const MIXED_RUNS: usize = 90;
 type SilentClient = (&'static str, &'static str);
 
 const HOLDER: SilentClient = ("holder", "hold = '8050s'\npatience = '8100s'");
-const WAITER: SilentClient =
-    ("c3", "hold = '8050s'\npatience = '8100s'\nextend-every = '2500ms'\nlast-arrives = '200ms'");
+const WAITER: SilentClient = (
+    "c3",
+    "hold = '1100s'\nper-owner = 1\npatience = '8100s'\nextend-every = '2500ms'\nlast-arrives = '200ms'",
+);
 
 /// Partitions for one further run each. Two settings of TCP keepalives differ only if a partition ends between their
 /// last probes, which can be over two hours away.
