@@ -1,7 +1,7 @@
 //! Runs the properties over the events of a run.
 
 use crate::measure::{Measures, Meter};
-use crate::outage::{Askers, Outages};
+use crate::outage::{Askers, Outages, changed_locks};
 use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
 use crate::{Findings, LockState, Rules};
@@ -57,7 +57,8 @@ impl Judge {
                 let is_offered = rules.observes(property.name()) && property.offered(&rules, &roster);
                 findings.register(property.name(), is_offered);
                 active |= u64::from(is_offered) << index;
-                needs_store_events |= is_offered && property.subscribes_to(EventSource::Store, &roster);
+                let reads_store = is_offered && property.subscribes_to(EventSource::Store, &roster);
+                needs_store_events |= reads_store && property.reads_requests();
             },
         );
 
@@ -151,7 +152,10 @@ impl Judge {
         }
         if matches!(source, EventSource::Call | EventSource::Owner | EventSource::World) {
             let longest = &mut self.longest_outage;
-            self.outages.observe(event, &self.state, &mut |outage| *longest = outage.lasted.max(*longest));
+            for lock in changed_locks(event, &self.state) {
+                self.outages
+                    .update(lock, event, &self.state, |outage| *longest = outage.lasted.max(*longest));
+            }
         }
         self.notify(self.active, Some(source), event);
     }

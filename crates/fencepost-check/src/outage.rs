@@ -45,71 +45,58 @@ impl Outages {
         Outages { askers, current: Vec::new() }
     }
 
-    /// Follows an event that was applied to `state`, and passes each outage that it ends to `on_end`.
-    #[inline(always)]
-    pub fn observe(&mut self, event: &Event, state: &LockState, on_end: &mut dyn FnMut(Outage)) {
-        changed_locks(event, state).for_each(|lock| self.update(lock, event, state, on_end));
-    }
-
-    pub fn of_lock(&self, lock: LockId) -> Option<&Outage> {
-        self.current.get(lock.index())?.as_ref()
-    }
-
     /// The outages that have not ended, counted up to `now`.
     pub fn ongoing(&self, now: Instant) -> impl Iterator<Item = Outage> {
-        self.current.iter().flatten().map(move |outage| outage.counted_to(now))
+        self.current.iter().flatten().copied().map(move |mut outage| {
+            outage.count_to(now);
+            outage
+        })
     }
 
-    fn update(&mut self, lock: LockId, event: &Event, state: &LockState, on_end: &mut dyn FnMut(Outage)) {
+    /// Follows an event that was applied to `state`, for one of its [`changed_locks`]. If it ends an outage, that is
+    /// passed to `on_end`. Returns the outage that goes on.
+    #[inline(always)]
+    pub fn update(
+        &mut self,
+        lock: LockId,
+        event: &Event,
+        state: &LockState,
+        on_end: impl FnOnce(&Outage),
+    ) -> Option<&Outage> {
         if self.current.len() <= lock.index() {
             self.current.resize(lock.index() + 1, None);
         }
-        let (now, known) = (state.now(), self.current[lock.index()].take());
-        let known = known.map(|outage| outage.counted_to(now));
-        if matches!(state.changes().belief, Some((_, Boundary::Start))) || self.is_in_use(lock, state) {
-            return known.into_iter().for_each(on_end);
-        }
-        let asker = self.asker(lock, known.as_ref(), event, state);
-        self.current[lock.index()] = match (known, asker) {
-            (None, None) => None,
-            (None, Some(asker)) => Some(Outage {
-                lock,
-                since: now,
-                lasted: Span::ZERO,
-                asker,
-                is_asking: true,
-                gap: Span::ZERO,
-                counted: now,
-            }),
-            (Some(outage), Some(asker)) => Some(Outage { asker, is_asking: true, ..outage }),
-            (Some(outage), None) if !self.counts(outage.asker, state) => return on_end(outage),
-            (Some(outage), None) if has_failed(event) && outage.is_asking => {
-                let lasted = outage.lasted + outage.gap.min(LONGEST_GAP);
-                Some(Outage { lasted, is_asking: false, gap: Span::ZERO, ..outage })
+        let (askers, slot) = (self.askers, &mut self.current[lock.index()]);
+        let is_granted = matches!(state.changes().belief, Some((_, Boundary::Start)));
+        let is_served = is_granted || askers.is_in_use(lock, state);
+        if let Some(outage) = slot {
+            outage.count_to(state.now());
+            if is_served || !outage.follow_askers(askers, event, state) {
+                on_end(outage);
+                *slot = None;
             }
-            (Some(outage), None) => Some(Outage { is_asking: false, ..outage }),
-        };
+        } else if !is_served && let Some(asker) = askers.find(lock, None, event, state) {
+            *slot = Some(Outage::begin(lock, asker, state.now()));
+        }
+        slot.as_ref()
     }
+}
 
-    fn is_in_use(&self, lock: LockId, state: &LockState) -> bool {
-        let hangs =
-            |owner| self.askers == Askers::Healthy && state.health().hung.iter().any(|(it, _)| *it == owner);
+impl Askers {
+    #[inline(always)]
+    fn is_in_use(self, lock: LockId, state: &LockState) -> bool {
+        let hangs = |owner| self == Askers::Healthy && state.health().hung.iter().any(|(it, _)| *it == owner);
         state.holders(lock).any(|owner| state.condition_of(owner) >= Condition::Healthy && !hangs(owner))
     }
 
-    fn counts(&self, owner: OwnerId, state: &LockState) -> bool {
-        let least = if self.askers == Askers::Healthy { Condition::Healthy } else { Condition::Connected };
+    fn counts(self, owner: OwnerId, state: &LockState) -> bool {
+        let least = if self == Askers::Healthy { Condition::Healthy } else { Condition::Connected };
         state.condition_of(owner) >= least
     }
 
     /// An owner that asks for the lock and counts. All owners are looked at only if the event can concern them.
-    fn asker(
-        &self,
-        lock: LockId,
-        known: Option<&Outage>,
-        event: &Event,
-        state: &LockState,
-    ) -> Option<OwnerId> {
+    #[inline(always)]
+    fn find(self, lock: LockId, known: Option<&Outage>, event: &Event, state: &LockState) -> Option<OwnerId> {
         let is_one = |owner: &OwnerId| state.asks(*owner, lock) && self.counts(*owner, state);
         let search = || (0..state.roster().owners.len() as u32).map(OwnerId).find(is_one);
         match (known.filter(|outage| outage.is_asking), &event.kind) {
@@ -123,9 +110,32 @@ impl Outages {
 }
 
 impl Outage {
-    fn counted_to(mut self, now: Instant) -> Outage {
+    const fn begin(lock: LockId, asker: OwnerId, now: Instant) -> Outage {
+        Outage { lock, since: now, lasted: Span::ZERO, asker, is_asking: true, gap: Span::ZERO, counted: now }
+    }
+
+    fn count_to(&mut self, now: Instant) {
         *(if self.is_asking { &mut self.lasted } else { &mut self.gap }) += now.since(self.counted);
-        Outage { counted: now, ..self }
+        self.counted = now;
+    }
+
+    /// Notes who asks after this event. Returns whether the outage goes on.
+    #[inline(always)]
+    fn follow_askers(&mut self, askers: Askers, event: &Event, state: &LockState) -> bool {
+        if let Some(asker) = askers.find(self.lock, Some(self), event, state) {
+            self.asker = asker;
+            self.is_asking = true;
+            return true;
+        }
+        if !askers.counts(self.asker, state) {
+            return false;
+        }
+        if self.is_asking && has_failed(event) {
+            self.lasted += self.gap.min(LONGEST_GAP);
+            self.gap = Span::ZERO;
+        }
+        self.is_asking = false;
+        true
     }
 }
 

@@ -117,7 +117,7 @@ impl Wait {
         self.healthy_since = if health.hung.is_empty() { health.since() } else { Instant::NEVER };
         self.unasked_since = (!state.is_asked(lock)).then(|| self.unasked_since.unwrap_or(state.now()));
         self.kept_for = None;
-        for tenure in state.on_some_node(lock).iter().filter_map(|id| state.tenure(*id)) {
+        for tenure in state.stored(lock) {
             self.kept_for = Some(tenure.owner());
             self.needs_expiry = self.needs_expiry || state.is_left_to_expire(tenure);
         }

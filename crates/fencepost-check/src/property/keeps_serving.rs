@@ -7,9 +7,11 @@
 
 use super::{EventSource, Property, RunEnd};
 use crate::outage::{Askers, Outage, Outages, changed_locks};
-use crate::state::{Boundary, Condition};
+use crate::state::{Boundary, Condition, Tenure};
 use crate::{Findings, LockState};
-use fencepost_model::{Event, Evidence, Instant, OutageCause, ProcessId, Roster, Span, property_name};
+use fencepost_model::{
+    Event, Evidence, Instant, LockId, OutageCause, ProcessId, Roster, Span, property_name,
+};
 
 /// The time that any lock gets for elections, failovers and retries, beyond the wait for a lease to end.
 const ALLOWANCE: Span = Span::from_secs(5);
@@ -55,10 +57,20 @@ impl Property for KeepsServing {
         source != EventSource::Resource
     }
 
+    fn reads_requests(&self) -> bool {
+        false
+    }
+
     #[inline(always)]
     fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
-        if !self.is_over && changed_locks(event, state).next().is_some() {
-            self.update(event, state, findings);
+        if self.is_over {
+            return;
+        }
+        for lock in changed_locks(event, state) {
+            self.update(lock, event, state, findings);
+        }
+        if state.calm_tail_start().is_some() {
+            self.close(state, findings);
         }
     }
 
@@ -68,17 +80,14 @@ impl Property for KeepsServing {
 }
 
 impl KeepsServing {
-    fn update(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
-        let courses = &mut self.courses;
-        courses.resize(state.locks().count(), Course::default());
-        self.outages.observe(event, state, &mut |outage| {
-            std::mem::take(&mut courses[outage.lock.index()]).judge(&outage, state, findings);
-        });
-        for outage in changed_locks(event, state).filter_map(|lock| self.outages.of_lock(lock)) {
-            courses[outage.lock.index()].note(outage, state);
+    fn update(&mut self, lock: LockId, event: &Event, state: &LockState, findings: &mut Findings) {
+        if self.courses.len() <= lock.index() {
+            self.courses.resize(lock.index() + 1, Course::default());
         }
-        if state.calm_tail_start().is_some() {
-            self.close(state, findings);
+        let course = &mut self.courses[lock.index()];
+        let on_end = |outage: &Outage| std::mem::take(course).judge(outage, state, findings);
+        if let Some(outage) = self.outages.update(lock, event, state, on_end) {
+            course.note(outage, state);
         }
     }
 
@@ -93,26 +102,31 @@ impl KeepsServing {
 
 impl Course {
     fn note(&mut self, outage: &Outage, state: &LockState) {
-        let (reach, needs, client) =
-            (state.reach(), &state.rules().needs, state.roster().process_of(outage.asker));
-        let stored = || state.on_some_node(outage.lock).iter().filter_map(|id| state.tenure(*id));
         let steady = self.steady_now(outage, state);
         self.longest_steady = self.longest_steady.max(steady);
-        let half_failed =
-            reach.half_failed(client, stored().filter_map(|it| state.process_of(it.owner())), needs);
-        self.half_failed = half_failed.or(self.half_failed);
+        let half_failed = if state.reach().has_faults() { self.note_faults(outage, state) } else { None };
         self.steady_since = match half_failed {
             Some(_) => Instant::NEVER,
-            None => reach.steady_since.max(self.steady_since.min(state.now())),
+            None => state.reach().steady_since.max(self.steady_since.min(state.now())),
         };
         (self.lasted, self.steady) = (outage.lasted, steady.min(state.now().since(self.steady_since)));
-        self.needs_expiry = self.needs_expiry
-            || stored().any(|it| {
-                state.condition_of(it.owner()) < Condition::Connected || state.is_left_to_expire(it)
-            });
+        self.needs_expiry =
+            self.needs_expiry || state.stored(outage.lock).any(|it| state.is_left_to_expire(it));
+    }
+
+    /// Notes how the faults in force prolong the outage. Returns the machine that has half failed, if there is one.
+    #[inline(never)]
+    fn note_faults(&mut self, outage: &Outage, state: &LockState) -> Option<ProcessId> {
+        let (reach, needs) = (state.reach(), &state.rules().needs);
+        let client = state.roster().process_of(outage.asker);
+        let keepers = || state.stored(outage.lock).map(Tenure::owner);
+        self.needs_expiry |= keepers().any(|owner| state.condition_of(owner) < Condition::Connected);
         if let Some((_, Boundary::Start, _)) = state.changes().kept {
             self.silent_at_vote = self.silent_at_vote.max(reach.silent_servers(client, needs));
         }
+        let half_failed = reach.half_failed(client, keepers().filter_map(|it| state.process_of(it)), needs);
+        self.half_failed = half_failed.or(self.half_failed);
+        half_failed
     }
 
     /// The share of the outage that lies in the current steady part. It does not grow while nobody asks.

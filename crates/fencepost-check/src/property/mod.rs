@@ -128,6 +128,12 @@ pub trait Property {
         self.hears(crate::compat::Teller::of_source(source), roster)
     }
 
+    /// Whether a subscriber of [`EventSource::Store`] also needs the `Row` and `Answered` events of each request.
+    /// They are about half of all events.
+    fn reads_requests(&self) -> bool {
+        true
+    }
+
     #[doc(hidden)]
     #[deprecated = "use `subscribes_to`"]
     #[allow(deprecated, reason = "it has the old signature")]

@@ -10,7 +10,7 @@ use fencepost_model::{Evidence, TenureId};
 ///
 /// If one holder leaves and another arrives at the same instant, the departure is reported first. So the two
 /// do not overlap.
-#[inline]
+#[inline(always)]
 pub(super) fn check_overlaps(
     change: Option<(TenureId, Boundary)>,
     open: fn(&LockState, TenureId) -> &[TenureId],

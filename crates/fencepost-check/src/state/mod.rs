@@ -169,6 +169,11 @@ impl LockState {
         self.locks.get(lock.index()).map_or(&[], |lock| &lock.kept)
     }
 
+    /// The records of the tenures in [`on_some_node`](LockState::on_some_node).
+    pub(crate) fn stored(&self, lock: LockId) -> impl Iterator<Item = &Tenure> {
+        self.on_some_node(lock).iter().filter_map(|id| self.tenure(*id))
+    }
+
     /// The tenures of a lock that are stored on a quorum of nodes, even if their lease is over.
     pub fn on_enough_nodes(&self, lock: LockId) -> &[TenureId] {
         self.locks.get(lock.index()).map_or(&[], |lock| &lock.present)
@@ -242,10 +247,13 @@ impl LockState {
         };
         self.death_of(tenure.attempt).is_some()
             || (tenure.belief.since.is_some() && attempt.release_called.is_none())
-            || tenure.promises.iter().any(restarted)
+            || self.health.has_lost_power && tenure.promises.iter().any(restarted)
             || tenure.has_run_out && self.health().clock_changed >= Some(attempt.invoked)
             || self.rules.features.service_level.is_some_and(|level| {
-                attempt.longest_delay + self.stop_before_unseen_grant(tenure) >= level.lease
+                // No pause is longer than the attempt, so a young attempt needs no search for pauses.
+                let age = self.now.since(attempt.invoked);
+                attempt.longest_delay + age >= level.lease
+                    && attempt.longest_delay + self.stop_before_unseen_grant(tenure) >= level.lease
             })
     }
 

@@ -111,6 +111,12 @@ impl Reach {
         self.caught_up.values().copied().fold(self.drained, Instant::max)
     }
 
+    /// Whether a process is stopped or an impairment is in force. If not, everybody reaches everybody.
+    #[inline]
+    pub fn has_faults(&self) -> bool {
+        !self.stopped.is_empty() || !self.impairments.is_empty()
+    }
+
     #[inline]
     pub fn condition(&self, client: ProcessId) -> Condition {
         self.conditions.get(client.index()).copied().unwrap_or(Condition::Connected)
@@ -147,7 +153,7 @@ impl Reach {
 
     pub fn update(&mut self, roster: &Roster, needs: &Needs) {
         self.conditions.clear();
-        if self.stopped.is_empty() && self.impairments.is_empty() {
+        if !self.has_faults() {
             return;
         }
         let servers: Vec<ProcessId> = needs.servers.iter().flat_map(|(group, _)| group).copied().collect();
