@@ -25,6 +25,7 @@ pub trait Env: Clone + 'static {
     }
 
     /// A random time from `least` to `most`, uniformly distributed; `least` if `most` is smaller.
+    #[inline(always)]
     fn random_span(&self, least: Span, most: Span) -> Span {
         if most <= least {
             // Consume a random number even though none is needed, so that later random numbers do not depend

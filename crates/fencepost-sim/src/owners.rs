@@ -91,7 +91,7 @@ impl Clients {
     }
 
     /// Completes a wait and wakes its task, unless the wait has already ended.
-    #[inline]
+    #[inline(always)]
     pub fn end_wait(&mut self, wait: &Wait, status: WaitStatus) {
         if let Some(task) = wait.end(status) {
             self.ready.push_back(task);

@@ -9,8 +9,7 @@ impl Entry {
     /// Sets the key if it does not exist.
     #[inline(always)]
     pub(super) fn acquire(&self, settings: &RedisSettings) -> Command {
-        let (key, value, lives) =
-            (self.key.clone(), self.value, sets_expiry(settings).then(|| sent_ttl(settings)));
+        let lives = sets_expiry(settings).then(|| sent_ttl(settings));
         if settings.wait_by == WaitBy::Notice && !omits_expiry(settings) {
             // A client that waits for release messages needs to know when the holder's key expires. Only the
             // script for retries returns that TTL, so use it for the first try too; it then acts like
@@ -18,7 +17,12 @@ impl Entry {
             return self.acquire_retry(settings);
         }
         match self.counter(settings) {
-            Some(counter) => Command::Eval(Script::SetIfAbsentAndCount { key, value, lives, counter }),
+            Some(counter) => Command::Eval(Script::SetIfAbsentAndCount {
+                key: self.key.clone(),
+                value: self.value,
+                lives,
+                counter,
+            }),
             None => self.set(lives),
         }
     }

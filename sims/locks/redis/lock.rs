@@ -177,6 +177,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     }
 
     /// Returns a unique value for the lock's key, unless an enabled defect overrides it.
+    #[inline(always)]
     fn fresh_value(&self) -> StoreValue {
         if self.settings.has(RedisDefect::ConstantOwnerToken) {
             return StoreValue::Opaque(1);

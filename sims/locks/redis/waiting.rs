@@ -17,9 +17,10 @@ type NextMessage = Pin<Box<dyn Future<Output = Reply<Answer>>>>;
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Waits before the next attempt, at most until the caller's time is up. The pause is random, so that
     /// contenders do not retry in lockstep.
-    async fn pause(&self, ask: &AcquireRequest) {
+    #[inline(always)]
+    fn pause(&self, ask: &AcquireRequest) -> impl Future<Output = ()> {
         let next = self.env.mono() + self.env.random_span(self.settings.retry_min, self.settings.retry_max);
-        self.env.sleep_until_retry(next.min(ask.wait_until)).await;
+        self.env.sleep_until_retry(next.min(ask.wait_until))
     }
 }
 

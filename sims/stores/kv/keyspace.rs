@@ -388,7 +388,7 @@ impl Keyspace {
         }
     }
 
-    #[inline]
+    #[inline(always)]
     pub(super) fn untouched(&mut self, key: &Arc<str>, answer: Answer) -> Answer {
         self.changes.push((key.clone(), RowChange::Attempted));
         answer

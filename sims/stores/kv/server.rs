@@ -356,7 +356,7 @@ impl KvServer {
     }
 }
 
-#[inline]
+#[inline(always)]
 fn reply(world: &mut ServerContext<'_>, to: &ReplyTo, answer: Answer) {
     let promises_nothing = matches!(answer, Answer::ReadOnly | Answer::TooFewCopies);
     // The checker takes a normal reply as a sign that the client's renewals get through. Replies to releases

@@ -167,7 +167,7 @@ impl Env for SimEnv {
         state.clients.clock.unwrap_or_else(|| self.read_clock(state, MachineClock::mono))
     }
 
-    #[inline]
+    #[inline(always)]
     fn holder_id(&self) -> u64 {
         let deployment = self.shared.state.borrow().deployment_of(self.process);
         deployment.and_then(|it| it.identity.read()).unwrap_or_else(|| self.random())

@@ -161,6 +161,9 @@ impl Observer {
         }
         if is_plain {
             std::mem::forget(event);
+        } else if let EventKind::Store(StoreEvent::Row { key, .. }) = event.kind {
+            // The key is all that a row owns, and its destructor is cheaper than that of any event.
+            drop(key);
         }
     }
 
@@ -220,6 +223,7 @@ impl Observer {
 
     /// Schedules a lease or deadline timer for when its machine's clock reaches the due time. Ignores stale
     /// timers.
+    #[inline(always)]
     fn schedule(&mut self, moment: Moment<'_>, timer: ObserverTimer) {
         let Some((machine, reading)) = self.tenures.reading(timer) else { return };
         let clock = &moment.machines[machine].clock;

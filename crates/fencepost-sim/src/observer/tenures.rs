@@ -287,6 +287,7 @@ impl Tenures {
 
     /// The machine, and the reading of its clock, at which a timer is due; `None` if the timer is
     /// out of date.
+    #[inline(always)]
     pub fn reading(&self, timer: ObserverTimer) -> Option<(MachineId, Reading)> {
         match timer {
             ObserverTimer::Promise { tenure, node, generation } => {

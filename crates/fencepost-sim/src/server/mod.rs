@@ -208,6 +208,7 @@ impl<'a> ServerContext<'a> {
         self.reply_without_effect(to, answer);
     }
 
+    #[inline(always)]
     fn report_answer(&mut self, to: &ReplyTo, sent: Instant) {
         if let Some(tag) = to.0.cause.tag {
             self.state.emit_store(StoreEvent::Answered { node: self.process, tag, sent });
