@@ -4,12 +4,34 @@ use super::EtcdSettings;
 use super::settings::SessionTiming;
 use crate::shared::lease::{LeaseTiming, Renewals};
 use crate::shared::session::session_tolerances;
-use fencepost_model::{Tolerance, ToleranceContext};
+use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext};
 
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = EtcdSettings::of(inputs.context.settings);
     let early = settings.longest_renewal().saturating_sub(settings.renewal());
-    session_tolerances(&timing(&settings, inputs), settings.ttl, early, settings.heartbeat)
+    let mut tolerances =
+        session_tolerances(&timing(&settings, inputs), settings.ttl, early, settings.heartbeat);
+    let leaves_silent_server = settings.longest_renewal() + settings.command_timeout + inputs.round_trip;
+    if leaves_silent_server > settings.ttl && !settings.loss_notice {
+        limit_failover(&mut tolerances, settings.ttl);
+    }
+    tolerances
+}
+
+/// A new leader is of no use to a client that waits for the old one until its session is over.
+/// For that client, the store is unreachable while the old leader is down.
+fn limit_failover(tolerances: &mut [Tolerance], ttl: Span) {
+    let Some(unreachable) = tolerances.iter().find(|it| it.hazard == Hazard::Unreachable) else { return };
+    let limited = Tolerance {
+        hazard: Hazard::Failover,
+        limit: unreachable.limit,
+        arithmetic: "as for `unreachable`, because the client goes on waiting for a dead server".to_owned(),
+        // The new leader counts the lease anew.
+        uncounted: unreachable.uncounted + ttl,
+    };
+    if let Some(failover) = tolerances.iter_mut().find(|it| it.hazard == Hazard::Failover) {
+        *failover = limited;
+    }
 }
 
 /// Describes the session's lease and renewals for the tolerance formulas.
