@@ -9,6 +9,7 @@ mod arithmetic;
 mod compare;
 mod locks;
 mod plain_runs;
+mod sessions;
 mod setting;
 
 use crate::support::env_number;
@@ -114,6 +115,18 @@ fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
 #[test]
 fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {
     assert_eq!(Answer::of("drawn", &drawn(9, 439).text()).worst, Some(Harm::Data));
+}
+
+/// The late answer says that the lease was extended, so the holder goes on to write.
+#[test]
+fn a_split_may_have_to_begin_between_a_renewal_and_its_answer() {
+    assert_eq!(Answer::of("drawn", &drawn(9, 617).text()).worst, Some(Harm::Data));
+}
+
+/// The grid loses an update if etcd's leader is without power for 14 s.
+#[test]
+fn advise_limits_a_failover_if_the_client_waits_for_the_dead_server() {
+    assert_eq!(flaws(&drawn(9, 595), &[agreement::check]), []);
 }
 
 /// Each new leader starts the lease again. A longer partition would let it run out.

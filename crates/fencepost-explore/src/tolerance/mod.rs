@@ -9,6 +9,7 @@
 //! | `stage.rs` | the clients and the length of a run |
 //! | `tenures.rs` | the runs without these faults, and the tenures in them that are struck |
 //! | `latecomer.rs` | a rival that first asks at the worst moment |
+//! | `old_session.rs` | a holder that comes back just before its session is renewed |
 //! | `starts.rs` | the moments at which a fault begins |
 //! | `ends.rs` | the moments at which it ends |
 //! | `candidate.rs`, `trial.rs` | one run with faults, and what it shows |
@@ -23,6 +24,7 @@ mod faults;
 mod latecomer;
 mod luck;
 mod narrow;
+mod old_session;
 mod stage;
 mod starts;
 mod survey;

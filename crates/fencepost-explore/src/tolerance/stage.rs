@@ -86,6 +86,15 @@ impl Stage {
         Cast::Duel { tenures, least_length }
     }
 
+    /// A duel in which the holder and its rival both come back once, after this time.
+    pub fn cast_return(&self, plan: &mut Plan, absence: Span) -> Cast {
+        let first_round = self.cast_duel(plan, 1);
+        let Cast::Duel { tenures, least_length } = first_round else { return first_round };
+        plan.workload.think = Distribution::constant(absence);
+        plan.workload.per_owner = plan.workload.per_owner.max(Some(2));
+        Cast::Duel { tenures: 2 * tenures + 1, least_length }
+    }
+
     /// Keeps the scenario's clients for as long as each needs for one tenure.
     pub fn cast_crowd(&self, plan: &mut Plan) -> Cast {
         self.thin_out(plan);

@@ -6,7 +6,7 @@ use super::faults::RangedFault;
 use super::latecomer::Latecomer;
 use super::stage::{Cast, Speed};
 use super::starts::{Action, Actor, Phase, Start, Turn};
-use super::{DRAWN_AS, Sizes};
+use super::{DRAWN_AS, Sizes, old_session};
 use crate::search::names_any_client;
 use fencepost_model::{
     Distribution, EventKind, Instant, Plan, PlannedFault, PointKind, Span, TenureEvent, UseCase,
@@ -42,6 +42,8 @@ pub(super) enum Rivals {
     /// All ask at once. There are this many tenures before the last rival's.
     Racing(u32),
     Latecomer,
+    /// Two clients have two tenures each, and stay away for this long in between.
+    Returning(Span),
     /// The scenario's clients ask again and again, so an earlier holder comes back as a rival, with its connections open.
     Crowd,
 }
@@ -51,7 +53,7 @@ impl Rivals {
         match self {
             Rivals::Racing(tenures) => tenures,
             Rivals::Latecomer => 1,
-            Rivals::Crowd => 3,
+            Rivals::Returning(_) | Rivals::Crowd => 3,
         }
     }
 }
@@ -136,6 +138,9 @@ impl Tenures {
         if let Some(latest) = all.iter().filter_map(|tenure| tenure.first_grant).max() {
             all.retain(|tenure| tenure.first_grant.is_some());
             runner.stage.start = runner.stage.start.min(latest.saturating_mul(2));
+        }
+        if !is_sampled {
+            all.extend(old_session::before_renewal(runner)?);
         }
         let mut chosen: BTreeMap<Shape, usize> = BTreeMap::new();
         for (index, tenure) in all.iter().enumerate() {
@@ -265,7 +270,15 @@ pub(super) fn further_tenure(
 }
 
 /// Records one run. Returns its first tenure or, if it has several before the last rival, the weakest later one.
-fn record(runner: &mut Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> Result<Tenure, String> {
+fn record(runner: &mut Runner<'_>, seed: u64, recipe: Recipe) -> Result<Tenure, String> {
+    record_with_run(runner, seed, recipe).map(|(tenure, _)| tenure)
+}
+
+pub(super) fn record_with_run(
+    runner: &mut Runner<'_>,
+    seed: u64,
+    (speed, work, rivals): Recipe,
+) -> Result<(Tenure, RunResult), String> {
     let (world, fixed) = draw_world(runner, seed, (speed, work, rivals));
     let mut world = Arc::new(world);
     let faults = fixed.iter().map(|fault| fault.sized(fault.range(Sizes::Written).1)).collect();
@@ -277,7 +290,11 @@ fn record(runner: &mut Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
     let turns = Turn::all_in(&run);
     let with_rival = turns.len().saturating_sub(1).min(rivals.tenures() as usize);
     let numbered = |index: usize| (index, Tenure::of(runner, &world, &run, &turns[index]));
-    let weakest = (1..with_rival).map(numbered).min_by_key(|(_, it)| (!it.shape.is_named, it.weakness()));
+    let later = match rivals {
+        Rivals::Returning(_) => turns.len() / 2..turns.len() - 1,
+        _ => 1..with_rival,
+    };
+    let weakest = later.map(numbered).min_by_key(|(_, it)| (!it.shape.is_named, it.weakness()));
     let (index, mut tenure) = weakest.unwrap_or_else(|| numbered(0));
     let is_later = index > 0;
     let starts = turns[index].starts(&run);
@@ -292,7 +309,7 @@ fn record(runner: &mut Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
         tenure.starts.retain(|start| (first..=tenure.released).contains(&start.at));
     }
     let speed = if speed == Speed::Drawn { Speed::Uneven } else { speed };
-    Ok(Tenure { fixed, shape: Shape { speed, work, is_later, ..tenure.shape }, ..tenure })
+    Ok((Tenure { fixed, shape: Shape { speed, work, is_later, ..tenure.shape }, ..tenure }, run))
 }
 
 /// Draws a duel. Of several seeds, it has the one whose clocks are most wrong.
@@ -325,6 +342,7 @@ fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
     plan.faults = fixed.iter().chain(faults.groups.iter().flatten()).map(|it| it.largest.clone()).collect();
     let cast = match rivals {
         Rivals::Crowd => stage.cast_crowd(&mut plan),
+        Rivals::Returning(absence) => stage.cast_return(&mut plan, absence),
         _ => stage.cast_duel(&mut plan, rivals.tenures()),
     };
     if rivals == Rivals::Latecomer && matches!(cast, Cast::Duel { .. }) && plan.clients.len() > 1 {

@@ -1,0 +1,71 @@
+//! A holder whose session is older than its tenure. However short its work is, it can then end just before a renewal.
+//!
+//! No event says how much of a session's lease is left. But a client that renews its session, or replaces it, sends more
+//! messages than one that comes back sooner.
+
+use super::candidate::Runner;
+use super::ends::exchange;
+use super::stage::Speed;
+use super::starts::Turn;
+use super::tenures::{Rivals, Tenure, Work, record_with_run};
+use crate::search::named_in_order;
+use fencepost_model::{Span, UseCase};
+use fencepost_sim::{FaultPlaceKind, RunResult};
+
+/// The number of halvings that find the renewal, to a thousandth of the lease.
+const HALVINGS: u32 = 10;
+
+/// The tenure of a client that comes back as late as it can without renewing its session.
+/// `None` if no session outlives a tenure.
+pub(super) fn before_renewal(runner: &mut Runner<'_>) -> Result<Option<Tenure>, String> {
+    let plan = &runner.stage.written;
+    let is_scheduler = plan.workload.use_case() == Some(UseCase::Scheduler);
+    if !runner.target.variant.features().keep_alive || plan.workload.per_owner == Some(1) || is_scheduler {
+        return Ok(None);
+    }
+    // A client that came back sooner would wait for its rival, which takes messages too.
+    let mut absence = plan.workload.hold.min() + exchange(plan);
+    let lease = runner.target.lease();
+    let Some(soonest) = Comeback::after(runner, absence)? else { return Ok(None) };
+    let is_unrenewed = |it: &Comeback| it.messages <= soonest.messages;
+    if Comeback::after(runner, absence + lease)?.as_ref().is_some_and(is_unrenewed) {
+        return Ok(None);
+    }
+    let mut latest = None;
+    for halving in 1..=HALVINGS {
+        let longer = absence + Span(lease.0 >> halving);
+        if let Some(comeback) = Comeback::after(runner, longer)?.filter(is_unrenewed) {
+            absence = longer;
+            latest = Some(comeback.tenure);
+        }
+    }
+    Ok(latest)
+}
+
+/// A client's second tenure.
+struct Comeback {
+    tenure: Tenure,
+    /// The number of messages that it has sent from its first release to its second.
+    messages: usize,
+}
+
+impl Comeback {
+    /// `None` if the client did not get the lock twice, or if the search is over.
+    fn after(runner: &mut Runner<'_>, absence: Span) -> Result<Option<Comeback>, String> {
+        if runner.is_over() {
+            return Ok(None);
+        }
+        let recipe = (Speed::Fastest, Work::Shortest, Rivals::Returning(absence));
+        let (tenure, run) = record_with_run(runner, 0, recipe)?;
+        let messages = messages_between_releases(&run, &tenure.client);
+        Ok(messages.map(|messages| Comeback { tenure, messages }))
+    }
+}
+
+fn messages_between_releases(run: &RunResult, client: &str) -> Option<usize> {
+    let mut turns = Turn::all_in(run).into_iter().filter(|turn| turn.client(run) == client);
+    let period = turns.next()?.released..turns.next()?.released;
+    let own = named_in_order(&run.places, &run.roster).filter(|it| it.process == client);
+    let sent = own.filter(|it| matches!(it.place.what, FaultPlaceKind::Sent { .. }));
+    Some(sent.filter(|it| period.contains(&it.place.at)).count())
+}
