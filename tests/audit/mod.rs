@@ -117,10 +117,19 @@ fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {
     assert_eq!(Answer::of("drawn", &drawn(9, 439).text()).worst, Some(Harm::Data));
 }
 
-/// The late answer says that the lease was extended, so the holder goes on to write.
+/// These splits are too short for a failover. They do harm only if they hold up a renewal, or its answer.
 #[test]
-fn a_split_may_have_to_begin_between_a_renewal_and_its_answer() {
-    assert_eq!(Answer::of("drawn", &drawn(9, 617).text()).worst, Some(Harm::Data));
+fn a_split_is_also_tried_with_the_holder_away_from_the_leader() {
+    for number in [617, 751] {
+        assert_eq!(Answer::of("drawn", &drawn(9, number).text()).worst, Some(Harm::Data), "{number}");
+    }
+}
+
+/// A plain run has an outage after a partition of 3.9 s, which begins over a second before the write.
+#[test]
+fn the_shortest_harmful_fault_may_begin_long_before_a_message() {
+    let answer = Answer::of("drawn", &drawn(9, 736).text());
+    assert!(matches!(answer.margin(Harm::Progress).unwrap().safe, Some(Safe::UpTo(..3.9))), "{answer:?}");
 }
 
 /// The grid loses an update if etcd's leader is without power for 14 s.

@@ -3,6 +3,7 @@
 //! Kinds and targets are those that the scenario draws, and a run has no more of them than the scenario's runs. Only the
 //! times are free, and only of faults that `at` or `every` places: one that waits for an event or a message stays there.
 
+use super::starts::hits_client;
 use super::{DRAWN_AS, Sizes};
 use crate::axis::{Axis, server_machines};
 use crate::search::SearchTarget;
@@ -23,6 +24,8 @@ pub(super) struct RangedFault {
     pub largest: PlannedFault,
     least: u64,
     most: u64,
+    /// Whether it is a split that has the holder on the side without its target.
+    pub parts_holder: bool,
 }
 
 pub(super) struct WrittenFault {
@@ -63,7 +66,7 @@ impl Faults {
             resize(&mut what, 1);
             if faults.groups.iter().flatten().all(|known| known.largest.what != what) {
                 let largest = PlannedFault { name: name.to_owned(), place: Placement::At(Span::ZERO), what };
-                faults.add(RangedFault { largest, least: 1, most: 1 });
+                faults.add(RangedFault { largest, least: 1, most: 1, parts_holder: false });
             }
         }
         faults
@@ -89,6 +92,13 @@ impl Faults {
                 }
             }
         }
+        // A split puts the first clients on the side of its target, and the first client is mostly the holder.
+        let plan = series.draw(0);
+        let firsts = faults.groups.iter().map(|group| &group[0]);
+        let splits = firsts.filter(|it| divides_servers(&it.largest.what, plan));
+        let mirrored =
+            Vec::from_iter(splits.map(|it| vec![RangedFault { parts_holder: true, ..it.clone() }]));
+        faults.groups.extend(mirrored);
         // The steps of a procedure mean something else in another order, so they all stay where they are.
         if faults.written.len() > 1 && faults.written.values().any(|it| it.kind.is_operation()) {
             faults.groups.clear();
@@ -122,7 +132,7 @@ impl Faults {
     /// The faults of a drawn plan that stay where they are.
     pub fn fixed_in(&self, plan: &Plan, series: &PlanSeries<'_>) -> Vec<RangedFault> {
         if let Some(axis) = self.axis {
-            let ranged = |largest| RangedFault { largest, least: 0, most: 0 };
+            let ranged = |largest| RangedFault { largest, least: 0, most: 0, parts_holder: false };
             return axis.background(plan).into_iter().map(ranged).collect();
         }
         let is_fixed =
@@ -154,7 +164,7 @@ impl RangedFault {
         let size = |end: &PlannedFault| {
             size_of(&end.what).filter(|_| is_backward(&end.what) == is_backward(&drawn.what)).unwrap_or(0)
         };
-        RangedFault { largest: far.clone(), least: size(near), most: size(far) }
+        RangedFault { largest: far.clone(), least: size(near), most: size(far), parts_holder: false }
     }
 
     /// The smallest and the largest size to try.
@@ -170,16 +180,29 @@ impl RangedFault {
         resize(&mut fault.what, size);
         fault
     }
+
+    /// The largest fault in a tenure of this client. If a split has to keep the holder from its target, a rival goes there.
+    /// That includes a target with all servers, beside which nothing would happen to a holder.
+    pub fn against(&self, holder: &str, plan: &Plan) -> PlannedFault {
+        let mut fault = self.largest.clone();
+        if let Fault::Partition { who, split: Split::Shaped(_), .. } = &mut fault.what
+            && (self.parts_holder || is_all_servers(who, plan))
+            && let Some(rival) = plan.clients.iter().find(|client| client.name != holder)
+        {
+            *who = Target::Group([who.members(), &[Target::Named(rival.name.clone())]].concat());
+        }
+        fault
+    }
 }
 
-/// Keeps a holder out of the side of a split that has all servers, where nothing would happen to it. Another client goes there.
-pub(super) fn part_from_servers(fault: &mut Fault, holder: &str, plan: &Plan) {
-    let Fault::Partition { who, split: Split::Shaped(_), .. } = fault else { return };
-    let servers = Vec::from_iter(server_machines(plan).map(|name| Target::Named(name.to_owned())));
-    let rival = plan.clients.iter().find(|client| client.name != holder).filter(|_| who.members() == servers);
-    if let Some(rival) = rival {
-        *who = Target::Group([servers, vec![Target::Named(rival.name.clone())]].concat());
-    }
+/// Whether this is a split with servers on both sides, which does not say where the clients are.
+fn divides_servers(fault: &Fault, plan: &Plan) -> bool {
+    let Fault::Partition { who, split: Split::Shaped(_), .. } = fault else { return false };
+    !is_all_servers(who, plan) && !who.members().iter().any(|member| hits_client(member, plan))
+}
+
+fn is_all_servers(target: &Target, plan: &Plan) -> bool {
+    target.members() == Vec::from_iter(server_machines(plan).map(|name| Target::Named(name.to_owned())))
 }
 
 /// The size of a fault, or else the time for which the victim of a crash stays away.

@@ -7,6 +7,7 @@ use crate::tolerance::luck::{self, Luck};
 use crate::tolerance::survey::{affordable, in_all_tenures};
 use fencepost_model::{FaultKind, Span};
 use fencepost_sweep::store::is_safety;
+use std::sync::Arc;
 
 /// The steps of the simulator for which crowds are run at a safe size.
 const CROWD_STEPS: u64 = 3_000_000;
@@ -52,6 +53,7 @@ impl Narrower<'_, '_> {
             edge = self.confirmed(edge, limit, kind, &affordable(self.runner, elsewhere.clone()))?;
             edge = self.with_smaller_near_misses(edge, limit, kind)?;
             edge = self.with_luck(edge, limit, kind, &[suspects, &elsewhere].concat())?;
+            edge = self.with_earlier_starts(edge, limit, kind, &duels)?;
             edge = self.with_other_starts(edge, limit, kind)?;
         }
         Ok(edge)
@@ -83,6 +85,25 @@ impl Narrower<'_, '_> {
     fn is_about_safety(&self, lead: &Candidate) -> bool {
         let mut broken = self.runner.known(lead).into_iter().flat_map(|outcome| outcome.broken.keys());
         broken.any(|property| is_safety(property) && (self.question.harm)(property))
+    }
+
+    /// Begins a fault well before each of the holder's messages in the lead's tenure. The lead itself may have no room
+    /// for that, for example just after its grant.
+    fn with_earlier_starts(
+        &mut self,
+        edge: Edge,
+        limit: u64,
+        kind: FaultKind,
+        suspects: &[Candidate],
+    ) -> Result<Edge, String> {
+        if kind == FaultKind::Drift || self.runner.target.variant.kind.is_real() {
+            return Ok(edge);
+        }
+        let shifts = SHIFTS.map(|divisor| -(edge.safe as i64) / divisor);
+        let in_tenure = suspects.iter().filter(|it| Arc::ptr_eq(&it.world, &edge.lead.world));
+        let at_messages = in_tenure.filter(|it| it.aim.as_ref().is_some_and(|aim| aim.step.has_message()));
+        let moved = Vec::from_iter(at_messages.flat_map(|it| shifts.map(|by| it.shifted(by))).flatten());
+        self.confirmed(edge, limit, kind, &moved)
     }
 
     /// Begins the lead's last fault earlier and later, for as long as that moves the edge. Its best start can lie between

@@ -9,7 +9,7 @@ mod several_faults;
 use super::Sizes;
 use super::candidate::{Aim, Candidate, Purpose, Runner};
 use super::ends::{End, digest};
-use super::faults::{RangedFault, is_crash, origin, part_from_servers};
+use super::faults::{RangedFault, is_crash, origin};
 use super::starts::{PlaceSample, Start};
 use super::tenures::{Tenure, Tenures};
 use fencepost_model::{PlannedFault, Span, Target, property_name};
@@ -125,7 +125,9 @@ impl Surveyor<'_, '_> {
         let faults = &self.runner.faults;
         let (near, far) = by_involvement(&faults.groups[group], tenure);
         let suits = |start: &&Start| start.suits(&near[0].largest.what, &tenure.world.plan, faults.axis);
-        let starts = Vec::from_iter(tenure.starts.iter().filter(suits));
+        // The steps of the servers are tried with the holder on their side.
+        let is_new = |start: &&Start| !near[0].parts_holder || start.step.has_message();
+        let starts = Vec::from_iter(tenure.starts.iter().filter(suits).filter(is_new));
         let shared = |starts: Vec<&Start>, targets: &[&RangedFault]| {
             let pairs =
                 starts.iter().cycle().zip(targets.iter().cycle()).take(starts.len().max(targets.len()));
@@ -274,9 +276,8 @@ fn strike(
 ) -> Candidate {
     let (_, most) = fault.range(sizes);
     let client = runner.faults.axis.map(|_| tenure.client.as_str());
-    let mut placed = start.place(fault.largest.clone(), client);
+    let mut placed = start.place(fault.against(&tenure.client, &tenure.world.plan), client);
     placed.name = origin(&placed).to_owned();
-    part_from_servers(&mut placed.what, &tenure.client, &tenure.world.plan);
     let kind = placed.what.kind();
     let faults = [tenure.fixed_faults(sizes), vec![placed]].concat();
     let aim = Some(Aim { group, step: start.step.clone() });

@@ -30,8 +30,7 @@ impl Surveyor<'_, '_> {
         Ok(())
     }
 
-    /// Moves each fault that outlasts a lease to the holder's last renewals and to each of its messages, so that it is
-    /// not told before it writes.
+    /// Moves each fault that outlasts a lease to the holder's last renewals, so that it is not told before it writes.
     pub(super) fn before_last_write(&mut self) -> Result<(), String> {
         if self.has_damage() || !self.is_data_at_risk() {
             return Ok(());
@@ -44,9 +43,7 @@ impl Surveyor<'_, '_> {
                 continue;
             };
             if seen.insert((lead.key().0, aim.group, aim.step.phase)) {
-                let messages = tenure.starts.iter().filter(|start| start.step.has_message());
-                let starts = tenure.last_timers.iter().chain(messages);
-                let shifts = starts.map(|start| start.at.0 as i64 - began.0 as i64);
+                let shifts = tenure.last_timers.iter().map(|timer| timer.at.0 as i64 - began.0 as i64);
                 moved.extend(shifts.filter_map(|by| Some((lead.shifted(by)?, *class))));
             }
             if groups.insert(aim.group) {

@@ -109,7 +109,7 @@ impl Surveyor<'_, '_> {
             return Vec::new();
         };
         let mut choices = Vec::new();
-        for group in &faults.groups {
+        for group in faults.groups.iter().filter(|group| !group[0].parts_holder) {
             let (near, far) = by_involvement(group, tenure);
             for ranged in near.into_iter().chain(far) {
                 let (least, most) = ranged.range(self.sizes);
