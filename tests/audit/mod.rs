@@ -132,6 +132,12 @@ fn the_shortest_harmful_fault_may_begin_long_before_a_message() {
     assert!(matches!(answer.margin(Harm::Progress).unwrap().safe, Some(Safe::UpTo(..3.9))), "{answer:?}");
 }
 
+/// A cut of 1 ms gives two holders if rivals then outbid the renewal. None of 2,000 plain runs shows that.
+#[test]
+fn margin_finds_the_rare_failure_that_the_grid_finds() {
+    assert_eq!(flaws(&drawn(9, 622), &[agreement::check]), []);
+}
+
 /// The grid loses an update if etcd's leader is without power for 14 s.
 #[test]
 fn advise_limits_a_failover_if_the_client_waits_for_the_dead_server() {

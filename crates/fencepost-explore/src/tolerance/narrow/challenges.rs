@@ -7,6 +7,7 @@ use crate::tolerance::luck::{self, Luck};
 use crate::tolerance::survey::{affordable, in_all_tenures};
 use fencepost_model::{FaultKind, Span};
 use fencepost_sweep::store::is_safety;
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 /// The steps of the simulator for which crowds are run at a safe size.
@@ -53,6 +54,7 @@ impl Narrower<'_, '_> {
             edge = self.confirmed(edge, limit, kind, &affordable(self.runner, elsewhere.clone()))?;
             edge = self.with_smaller_near_misses(edge, limit, kind)?;
             edge = self.with_luck(edge, limit, kind, &[suspects, &elsewhere].concat())?;
+            edge = self.with_luck_at_other_steps(edge, limit, kind, &duels)?;
             edge = self.with_earlier_starts(edge, limit, kind, &duels)?;
             edge = self.with_other_starts(edge, limit, kind)?;
         }
@@ -191,6 +193,24 @@ impl Narrower<'_, '_> {
             }
         }
         Ok(edge)
+    }
+
+    /// At a cliff, each suspect step gets one round of further tenures. The retry that comes too late may follow any of them.
+    fn with_luck_at_other_steps(
+        &mut self,
+        edge: Edge,
+        limit: u64,
+        kind: FaultKind,
+        suspects: &[Candidate],
+    ) -> Result<Edge, String> {
+        if edge.safe >= edge.breaks || !self.is_about_safety(&edge.lead) || !self.is_cliff(&edge, kind) {
+            return Ok(edge);
+        }
+        let mut aims = BTreeSet::new();
+        let is_new = |it: &&Candidate| it.aim.as_ref().is_some_and(|aim| aims.insert(aim.clone()));
+        let leads = Vec::from_iter(suspects.iter().filter(is_new).cloned());
+        let round = Luck::new(self.runner, LUCK_STEPS).next_round(self.runner, &leads)?;
+        self.confirmed(edge, limit, kind, &round.unwrap_or_default())
     }
 
     /// Whether the lead loses its lock at the edge in one leap. Then a single event sets the margin, such as a retry that
