@@ -1,4 +1,4 @@
-//! `cargo xtask bench --only leases` measures `compare` with long leases, and with a lock on each kind of server.
+//! `cargo xtask bench --only leases` measures `compare` with long leases, and with locks on several kinds of server.
 
 use std::io;
 use std::path::Path;
