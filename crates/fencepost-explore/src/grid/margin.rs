@@ -14,10 +14,15 @@ pub(super) fn stored_margin(
 ) -> StoredMargin {
     let noise = limit.kind.map_or(0, |kind| noise(&target.plan(0), kind));
     let mut margin = StoredMargin::default();
-    margin.fault = limit.kind.map(|kind| kind.word().to_owned());
-    margin.safe = limit.safe.filter(|safe| *safe > noise || Some(*safe) > limit.breaks);
-    margin.breaks = limit.breaks;
-    margin.times = limit.faults;
+    // The search shortens a run when it takes a fault away. `found` has kept its length, so it may need fewer faults.
+    let needed = || found.plan.faults.iter().map(|fault| fault.what.kind());
+    let kind = needed().find(|kind| Some(*kind) == limit.kind).or(needed().next());
+    margin.fault = kind.map(|kind| kind.word().to_owned());
+    margin.times = needed().filter(|other| Some(*other) == kind).count() as u64;
+    if kind == limit.kind {
+        margin.safe = limit.safe.filter(|safe| *safe > noise || Some(*safe) > limit.breaks);
+        margin.breaks = limit.breaks;
+    }
     margin.property = limit.property.to_owned();
     if let Standing::Outside(all) = &found.violation.standing {
         margin.exceeded = all.iter().map(|it| it.assumption).collect();
