@@ -141,9 +141,9 @@ fn transactions_see_changes_of_watched_keys() {
          0 SET c 2
          0 EXEC
          0 GET c
-         0 SET d 1 PX 3
+         0 SET d 1 PX 1000
          0 WATCH d
-         0 SLEEP 5
+         0 SLEEP 1200
          0 MULTI
          0 SET c 3
          0 EXEC
