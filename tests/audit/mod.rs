@@ -132,16 +132,24 @@ fn the_shortest_harmful_fault_may_begin_long_before_a_message() {
     assert!(matches!(answer.margin(Harm::Progress).unwrap().safe, Some(Safe::UpTo(..3.9))), "{answer:?}");
 }
 
+/// Two commands also agree if both miss a harm, so the grid has to find it with a fault of at most so many seconds.
+fn assert_commands_agree(setting: &Setting, harm: Harm, seconds: f64) {
+    let answer = Answer::of("drawn", &setting.text());
+    let breaks = answer.margin(harm).and_then(|margin| margin.breaks);
+    assert!(breaks.is_some_and(|breaks| breaks <= seconds), "{answer:?}");
+    assert_eq!(agreement::check(setting, &answer), []);
+}
+
 /// A cut of 1 ms gives two holders if rivals then outbid the renewal. None of 2,000 plain runs shows that.
 #[test]
 fn margin_finds_the_rare_failure_that_the_grid_finds() {
-    assert_eq!(flaws(&drawn(9, 622), &[agreement::check]), []);
+    assert_commands_agree(&drawn(9, 622), Harm::Exclusion, 0.01);
 }
 
 /// The grid loses an update if etcd's leader is without power for 14 s.
 #[test]
 fn advise_limits_a_failover_if_the_client_waits_for_the_dead_server() {
-    assert_eq!(flaws(&drawn(9, 595), &[agreement::check]), []);
+    assert_commands_agree(&drawn(9, 595), Harm::Data, 14.0);
 }
 
 /// Each new leader starts the lease again. A longer partition would let it run out.
