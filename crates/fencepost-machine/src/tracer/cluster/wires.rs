@@ -17,7 +17,7 @@ use std::os::fd::{AsRawFd, OwnedFd};
 
 /// Longer lines are cut.
 const MAX_LINE_BYTES: usize = 64 << 10;
-/// The most lines of one step, and their most bytes. Further lines are dropped.
+/// The most lines of one step, and their most bytes. Further lines are dropped, and too many end the machine.
 const MAX_LINES: usize = 20_000;
 const MAX_PRINTED_BYTES: usize = 8 << 20;
 /// A machine that sends or prints more in one step counts as busy.
@@ -301,7 +301,7 @@ impl Wires {
     }
 
     pub fn is_flooded(&self) -> bool {
-        self.amounts.sent > MAX_SENT_BYTES
+        self.amounts.sent > MAX_SENT_BYTES || self.amounts.lines > MAX_LINES
     }
 
     /// Whether the program has left too much unread. No sender is slowed down, as it would be by TCP.

@@ -39,6 +39,13 @@ fn endless_output_ends_the_machine() {
 
 #[test]
 #[ignore = "needs tracing, python3"]
+fn only_too_many_lines_end_the_machine() {
+    assert_eq!(last_output(&bash("seq 1000000")), MachineOutput::Busy);
+    assert_eq!(last_output(&bash("seq 20000")), MachineOutput::Ended(ProgramExit::Code(0)));
+}
+
+#[test]
+#[ignore = "needs tracing, python3"]
 fn a_crash_is_an_output() {
     let crash = python("import ctypes; ctypes.string_at(0)");
     assert_eq!(last_output(&crash), MachineOutput::Ended(ProgramExit::Signal(libc::SIGSEGV)));
