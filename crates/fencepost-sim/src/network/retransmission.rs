@@ -240,9 +240,8 @@ impl Network {
     /// Drops all held-back messages in one direction. The machine only sends resets on this connection
     /// from now on, and those do not wait for the dropped messages.
     fn drop_held(&mut self, id: usize, to_server: bool) {
-        let is_dropped = |message: &Message| (message.connection, message.to_server) == (id, to_server);
-        let (dropped, held): (Vec<_>, _) = std::mem::take(&mut self.held).into_iter().partition(is_dropped);
-        self.held = held;
+        let is_dropped = |message: &mut Message| (message.connection, message.to_server) == (id, to_server);
+        let dropped = Vec::from_iter(self.held.extract_if(.., is_dropped));
         for message in dropped {
             self.retire(&message);
         }
