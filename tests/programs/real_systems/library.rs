@@ -38,7 +38,8 @@ fn each_is_found(offers: &str, cases: &[(&str, &str)]) {
 #[ignore = "needs tracing, python3, redis-server"]
 fn a_sound_library_passes_with_all_that_it_offers() {
     let offers = "'owners', 'extend', 'reentry', 'non-blocking', 'blocking', 'cancel', 'status'";
-    let output = library("none", &format!("format = 3\noffers = [{offers}]")).run(VERIFY);
+    let project = library("none", &format!("format = 3\noffers = [{offers}]"));
+    let output = project.run(&format!("{VERIFY} --jobs 2"));
     assert!(!output.stdout.contains("Left out"), "{}", output.stdout);
     output.expect(0, &["HELD", "available", "lease-expires", "truthful", "keeps-renewing", "message"]);
 }
@@ -127,6 +128,17 @@ fn a_fault_strikes_at_each_command_and_the_story_shows_it() {
 
 #[test]
 #[ignore = "needs tracing, python3, redis-server"]
+fn the_shrunk_run_is_the_same_with_any_number_of_jobs() {
+    let kept = |jobs: u32| {
+        let project = library("fails-when-held", "");
+        project.run(&format!("{VERIFY} --first --jobs {jobs}")).expect(1, &["error-in-acquire"]);
+        project.read("scenarios/regressions/real-lock-truthful.toml")
+    };
+    assert_eq!(kept(1), kept(3));
+}
+
+#[test]
+#[ignore = "needs tracing, python3, redis-server"]
 fn passwords_are_hidden_and_keys_stay_text() {
     let project = library("fails-when-held", "");
     let found = project.run(&format!("{VERIFY} --first --html page.html --junit junit.xml"));
@@ -158,7 +170,7 @@ fn a_file_can_state_a_design_or_accept_a_finding() {
 fn ctrl_c_keeps_the_findings_and_leaves_no_process() {
     let project = library("gives-up", "format = 3");
     let mut child = project
-        .command(&format!("{VERIFY} --for 10m"))
+        .command(&format!("{VERIFY} --for 10m --jobs 2"))
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()

@@ -54,7 +54,8 @@ fn an_aborted_try_leaves_nothing_behind() {
 
 fn start(script: &str, mark: &str, folder: &Path) -> Child {
     let mut command = Command::new(BINARY);
-    command.args(["try", "--", "sh", "-c", script, BINARY]).env(MARK, mark).env("TMPDIR", folder);
+    command.args(["try", "--jobs", "2", "--", "sh", "-c", script, BINARY]);
+    command.env(MARK, mark).env("TMPDIR", folder);
     command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
     command.spawn().expect("the binary runs")
 }

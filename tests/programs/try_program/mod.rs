@@ -11,6 +11,7 @@ mod libraries;
 mod limits;
 mod locks;
 mod new_try;
+mod parallel;
 mod parts;
 mod promises;
 mod recordings;
