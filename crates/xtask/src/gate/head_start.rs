@@ -7,15 +7,24 @@ use crate::process::{self, BuildRuntime};
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-/// Runs the builds of these steps for one runtime, quietly and with the lowest priority.
-pub fn compile(root: &Path, steps: &[&StepAction], runtime: BuildRuntime) {
+/// Runs the builds of these steps, quietly and with the lowest priority.
+pub fn compile(root: &Path, steps: &[&StepAction]) {
+    // Cargo locks its target folder. Other workspaces have their own, so they need not wait for this one.
+    let (others, own): (Vec<_>, Vec<_>) = steps
+        .iter()
+        .partition(|step| matches!(step, StepAction::Cargo(_, args) if args.contains(&"--manifest-path")));
+    std::thread::scope(|scope| {
+        scope.spawn(|| compile_in_order(root, &others));
+        compile_in_order(root, &own);
+    });
+}
+
+fn compile_in_order(root: &Path, steps: &[&StepAction]) {
     for step in steps {
-        let args = match step {
-            StepAction::Cargo(of, args @ ["test", ..]) if *of == runtime => {
-                [args, &["--no-run"][..]].concat()
-            }
-            StepAction::Cargo(of, args @ ["clippy" | "doc", ..]) if *of == runtime => args.to_vec(),
-            StepAction::OtherTests if runtime == BuildRuntime::Madsim => super::test_list::BUILD.to_vec(),
+        let (runtime, args) = match step {
+            StepAction::Cargo(runtime, args @ ["test", ..]) => (*runtime, [args, &["--no-run"][..]].concat()),
+            StepAction::Cargo(runtime, args @ ["clippy" | "doc", ..]) => (*runtime, args.to_vec()),
+            StepAction::OtherTests => (BuildRuntime::Madsim, super::test_list::BUILD.to_vec()),
             _ => continue,
         };
         let cargo = process::cargo(root, runtime, &args);

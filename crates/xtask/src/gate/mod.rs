@@ -4,6 +4,7 @@ mod cargo_test;
 mod head_start;
 mod needs;
 pub mod partition;
+mod processors;
 mod queue;
 mod steps;
 mod test_list;
@@ -62,11 +63,8 @@ pub fn run(root: &Path, tier: Tier, partition: Partition, log: Option<&Path>) ->
             println!("{label}: {} in {seconds:.1} s", outcome.word());
             if is_workbench {
                 gate.compiles = tests.binaries > 0 || gate.skips(step).is_some();
-                for runtime in
-                    [BuildRuntime::Madsim, BuildRuntime::Bare].into_iter().filter(|_| gate.compiles)
-                {
-                    let wanted = &wanted;
-                    scope.spawn(move || head_start::compile(root, wanted, runtime));
+                if gate.compiles {
+                    scope.spawn(|| head_start::compile(root, &wanted));
                 }
             }
             rows.push(StepResult { name, outcome, seconds, tests });

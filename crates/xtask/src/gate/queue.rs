@@ -3,6 +3,7 @@
 //! The queue is not `cargo-nextest`, which cannot select tests by the reason in `ignore`.
 
 use super::needs::Selection;
+use super::processors;
 use super::test_list::ListedTest;
 use super::test_results::TestResults;
 use super::tier::Tier;
@@ -22,9 +23,17 @@ pub fn run(selection: Selection, tier: Tier, results: &mut TestResults) -> io::R
     let next = || queue.lock().expect("taking a test does not panic").next();
     let (sender, finished) = mpsc::channel();
     thread::scope(|scope| {
-        for sender in vec![sender; threads()] {
+        for (index, sender) in vec![sender; threads()].into_iter().enumerate() {
             let all = std::iter::from_fn(next).map(|test| run_one(test, tier, &toolchain));
-            scope.spawn(move || all.for_each(|result| drop(sender.send(result))));
+            scope.spawn(move || {
+                // The last long sweep needs all processors. So that tier also runs each test with several jobs.
+                if tier != Tier::Long
+                    && let Err(error) = processors::keep_on(index)
+                {
+                    println!("tests cannot be kept on one processor, and will take longer: {error}");
+                }
+                all.for_each(|result| drop(sender.send(result)));
+            });
         }
         finished.iter().for_each(|result| results.add(&result));
     });
@@ -35,10 +44,10 @@ pub fn run(selection: Selection, tier: Tier, results: &mut TestResults) -> io::R
     })
 }
 
-/// One thread more than there are processors fills the time in which a test waits.
+/// One for each processor. While a test waits, its processor compiles for later steps.
 fn threads() -> usize {
     let wanted = env::var("RUST_TEST_THREADS").ok().and_then(|count| count.parse().ok());
-    wanted.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from) + 1)
+    wanted.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from))
 }
 
 /// Prints the result in cargo's format, after the test's output if it fails.
