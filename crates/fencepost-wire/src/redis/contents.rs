@@ -11,6 +11,8 @@ const MAX_KEYS: usize = 1_000_000;
 /// The most keys, and the most bytes of data, of a server that is read as a whole.
 const MAX_READ_KEYS: usize = 500;
 const MAX_READ_BYTES: u64 = 4 << 20;
+/// The keys that are copied in one step. A parsed key takes about ten times the memory of the command that creates it.
+const KEYS_PER_BATCH: usize = 5_000;
 
 /// The data of a server that is compatible with Redis 7. A run may change up to 1,000,000 keys.
 #[derive(Debug, Default)]
@@ -55,6 +57,16 @@ struct Snapshot {
     now: i64,
     sizes: Sizes,
     entries: BTreeMap<Key, Entry>,
+}
+
+/// Keys whose values have not been read yet.
+struct KeyList {
+    /// The server's time, in milliseconds.
+    now: i64,
+    sizes: Sizes,
+    keys: Vec<Key>,
+    /// Whether a field of any hash expires.
+    has_field_deadlines: bool,
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -180,21 +192,28 @@ fn sizes(info: &Reply) -> Sizes {
     text(info.bytes()).lines().filter_map(size).collect()
 }
 
-/// Returns the commands that create all keys of the server, with the time that is left of each.
-pub(super) fn as_commands(server: &mut dyn Transport) -> io::Result<Pipeline> {
-    let (connection, mut pipeline) = (server.connect()?, Pipeline::default());
-    let Snapshot { now, entries, .. } = snapshot(server, connection, None, usize::MAX)?;
+/// Returns batches of commands that create all keys of the server, with the time that is left of each.
+pub(super) fn as_commands(server: &mut dyn Transport) -> io::Result<Vec<Pipeline>> {
+    let connection = server.connect()?;
+    let KeyList { now, mut keys, has_field_deadlines, .. } = list_keys(server, connection, None, usize::MAX)?;
+    // `KEYS` has no fixed order.
+    keys.sort_unstable();
     let left = |deadline: i64| (deadline - now).max(1).to_string().into_bytes();
-    for (key, entry) in &entries {
-        entry.write(key, &mut pipeline);
-        for (field, deadline) in &entry.field_deadlines {
-            pipeline.add(key.1, &[b"HPEXPIRE", &key.0, &left(*deadline), b"FIELDS", b"1", field]);
+    let mut batches = Vec::new();
+    for batch in keys.chunks(KEYS_PER_BATCH) {
+        let mut pipeline = Pipeline::default();
+        for (key, entry) in &read_entries(server, connection, batch.to_vec(), has_field_deadlines)? {
+            entry.write(key, &mut pipeline);
+            for (field, deadline) in &entry.field_deadlines {
+                pipeline.add(key.1, &[b"HPEXPIRE", &key.0, &left(*deadline), b"FIELDS", b"1", field]);
+            }
+            if let Some(deadline) = entry.deadline {
+                pipeline.add(key.1, &[b"PEXPIRE", &key.0, &left(deadline)]);
+            }
         }
-        if let Some(deadline) = entry.deadline {
-            pipeline.add(key.1, &[b"PEXPIRE", &key.0, &left(deadline)]);
-        }
+        batches.push(pipeline);
     }
-    Ok(pipeline)
+    Ok(batches)
 }
 
 /// Reads the keys with these names in all databases, or all keys for `None`. Fails if there are more than `limit`.
@@ -204,6 +223,18 @@ fn snapshot(
     only: Option<&BTreeSet<Vec<u8>>>,
     limit: usize,
 ) -> io::Result<Snapshot> {
+    let KeyList { now, sizes, keys, has_field_deadlines } = list_keys(server, connection, only, limit)?;
+    let entries = read_entries(server, connection, keys, has_field_deadlines)?;
+    Ok(Snapshot { now, sizes, entries: entries.into_iter().collect() })
+}
+
+/// Lists the keys that [`snapshot`] reads.
+fn list_keys(
+    server: &mut dyn Transport,
+    connection: usize,
+    only: Option<&BTreeSet<Vec<u8>>>,
+    limit: usize,
+) -> io::Result<KeyList> {
     let head =
         Pipeline::default().add(0, &[b"TIME"]).add(0, &[b"INFO", b"keyspace"]).run(server, connection)?;
     let now =
@@ -215,7 +246,7 @@ fn snapshot(
             "Redis has {count} keys to compare, but at most {limit} can be compared"
         )));
     }
-    let [mut names, mut types, mut values] = std::array::from_fn(|_| Pipeline::default());
+    let mut names = Pipeline::default();
     let mut keys: Vec<Key> = Vec::new();
     for &database in sizes.keys() {
         match only {
@@ -226,6 +257,20 @@ fn snapshot(
     for (&database, names) in sizes.keys().zip(names.run(server, connection)?) {
         keys.extend(names.items().iter().map(|name| (name.bytes().to_vec(), database)));
     }
+    let info = text(head[1].bytes());
+    let has_field_deadlines = info.split("subexpiry=").skip(1).any(|count| !count.starts_with('0'));
+    Ok(KeyList { now: now / 1000, sizes, keys, has_field_deadlines })
+}
+
+/// Reads those of the keys that exist.
+fn read_entries(
+    server: &mut dyn Transport,
+    connection: usize,
+    keys: Vec<Key>,
+    has_field_deadlines: bool,
+) -> io::Result<Vec<(Key, Entry)>> {
+    let mut types = Pipeline::default();
+    let mut values = Pipeline::default();
     for (name, database) in &keys {
         types.add(*database, &[b"TYPE", name]).add(*database, &[b"PEXPIRETIME", name]);
     }
@@ -253,10 +298,10 @@ fn snapshot(
         entry.sort();
     }
     entries.retain(|(_, entry)| entry.kind != "none");
-    if text(head[1].bytes()).split("subexpiry=").skip(1).any(|count| !count.starts_with('0')) {
+    if has_field_deadlines {
         read_field_deadlines(server, connection, &mut entries)?;
     }
-    Ok(Snapshot { now: now / 1000, sizes, entries: entries.into_iter().collect() })
+    Ok(entries)
 }
 
 /// Adds the expiries of fields, which Redis has since 7.4.

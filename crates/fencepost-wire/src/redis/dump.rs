@@ -9,7 +9,7 @@ use std::io;
 #[derive(Clone, Debug, Default)]
 pub struct Dump {
     settings: Vec<Vec<Vec<u8>>>,
-    keys: Pipeline,
+    keys: Vec<Pipeline>,
 }
 
 impl Dump {
@@ -39,6 +39,9 @@ impl Dump {
         }
         // A command that fails here has failed for the program too.
         settings.try_run(server, connection)?;
-        self.keys.clone().run(server, connection).map(drop)
+        for batch in &self.keys {
+            batch.clone().run(server, connection)?;
+        }
+        Ok(())
     }
 }

@@ -1,7 +1,7 @@
 use crate::server::{Server, objects, summary, undo};
 use fencepost_model::Wall;
 use fencepost_resp::{ClientId, RespServer};
-use fencepost_wire::redis::RedisContents;
+use fencepost_wire::redis::{Dump, RedisContents};
 use fencepost_wire::{Contents, Transport};
 use serde_json::json;
 use std::io;
@@ -75,6 +75,26 @@ fn changes_are_seen_and_undone_in_the_model() {
     assert_eq!(undo(contents, model), []);
     assert_eq!(send(model, "PTTL lease"), ":100000");
     assert!(contents.versions(model).unwrap().is_empty() && model.0.missing_features().is_empty());
+}
+
+#[test]
+fn a_dump_of_several_batches_carries_every_key_with_its_database_and_expiry() {
+    let now = Wall(1_700_000_000_000_000_000);
+    let original = &mut Model(RespServer::new(now), now);
+    let for_each_key = |command: fn(u32) -> String| {
+        Vec::from_iter((1..=10_001).map(|n| format!("SELECT {}; {}", n % 3, command(n)))).join("; ")
+    };
+    send(original, &for_each_key(|n| format!("SET key{n} {n} EX {n}")));
+    let mut dump = Dump::default();
+    dump.read_keys(original).unwrap();
+
+    let later = Wall(now.0 + 50_000_000_000);
+    let copy = &mut Model(RespServer::new(later), later);
+    dump.load(copy).unwrap();
+    let reads = for_each_key(|n| format!("GET key{n}; PTTL key{n}"));
+    let copied = send(copy, &reads);
+    assert!(copied.ends_with("10001\r\n:10001000"), "the last key is wrong");
+    assert!(copied == send(original, &reads), "the copy differs");
 }
 
 #[test]
