@@ -1,12 +1,12 @@
 //! `cargo xtask bench --only grid` measures the grid with its margins, `compare`, its guard and `margin`, in the program as it is installed.
 
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Command, Stdio};
 
-use crate::bench_systems::time_and_memory;
+use crate::cost::time_and_memory;
 use crate::outcome::TaskOutcome;
-use crate::process::{self, BuildRuntime};
+use crate::process::release_program;
 
 const MAX_MEGABYTES: u64 = 200;
 
@@ -33,19 +33,6 @@ pub fn outcome(misses: io::Result<Vec<String>>) -> TaskOutcome {
         Ok(misses) => TaskOutcome::Failed(misses.join("; ")),
         Err(error) => TaskOutcome::Failed(error.to_string()),
     }
-}
-
-/// Builds the program as it is installed, and returns its path. `FENCEPOST` names another build.
-pub fn release_program(root: &Path) -> io::Result<PathBuf> {
-    if let Some(path) = std::env::var_os("FENCEPOST") {
-        return std::fs::canonicalize(path);
-    }
-    process::run(process::cargo(
-        root,
-        BuildRuntime::Madsim,
-        &["build", "--release", "--package", "fencepost"],
-    ))?;
-    Ok(process::target(root).join("release/fencepost"))
 }
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {

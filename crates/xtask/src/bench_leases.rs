@@ -3,8 +3,8 @@
 use std::io;
 use std::path::Path;
 
-use crate::bench_grid::release_program;
 use crate::cost::{MAX_MEGABYTES, MeasuredCommand};
+use crate::process::release_program;
 
 /// Random runs without a search. Their own cost has its limit in the benchmark `instructions`.
 const BASELINE: &str = "run four-locks --seeds 50 --ask";

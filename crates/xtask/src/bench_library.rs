@@ -1,9 +1,9 @@
 //! `cargo xtask bench --only library` measures `verify` with Python clients on one Redis: the planted bugs of the tests'
 //! library, and a pass of redis-py. One plain run of redis-py is the baseline.
 
-use crate::bench_systems::time_and_memory;
 use crate::bench_try::binary;
 use crate::bench_verify::{median, outside_limits, seconds_in};
+use crate::cost::time_and_memory;
 use std::path::Path;
 use std::process::Command;
 use std::{fs, io};

@@ -9,8 +9,8 @@ use std::{env, fs, io};
 
 use toml::{Table, Value};
 
-use crate::bench_systems::time_and_memory;
 use crate::bench_try::binary;
+use crate::cost::time_and_memory;
 use crate::programs::systems;
 
 /// Each system, with the least ratio of `verify` to the baseline.

@@ -1,11 +1,11 @@
 //! `cargo xtask bench --only systems` measures a run of three real etcd members, beside the time that it simulates.
 
 use std::path::Path;
-use std::process::{Command, Stdio};
-use std::time::Duration;
-use std::{fs, io, thread};
+use std::process::Command;
+use std::{fs, io};
 
 use crate::bench_try::binary;
+use crate::cost::time_and_memory;
 use crate::outcome::TaskOutcome;
 use crate::programs::systems;
 use crate::tools::Tools;
@@ -53,31 +53,4 @@ fn measure(root: &Path, binary: &Path, fault: &str) -> io::Result<(f64, u64)> {
     let mut command = Command::new(binary);
     command.args(["run", "--no-store", "--quiet", "--jobs", "1"]).arg(scenario).current_dir(root);
     time_and_memory(&mut command)
-}
-
-/// The seconds that a command takes, and the most megabytes that all its processes had at once.
-#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark measures real time")]
-pub fn time_and_memory(command: &mut Command) -> io::Result<(f64, u64)> {
-    let start = std::time::Instant::now();
-    let (mut child, mut peak) = (command.stdin(Stdio::null()).stdout(Stdio::null()).spawn()?, 0);
-    loop {
-        match child.try_wait()? {
-            Some(status) if status.success() => {
-                return Ok((start.elapsed().as_secs_f64(), peak * 1024 / 1_000_000));
-            }
-            Some(status) => return Err(io::Error::other(format!("the run ended with {status}"))),
-            None => peak = peak.max(kibibytes(&child.id().to_string())),
-        }
-        thread::sleep(Duration::from_millis(250));
-    }
-}
-
-/// The resident memory of a process and its descendants. A shared page counts once.
-fn kibibytes(pid: &str) -> u64 {
-    let status = fs::read_to_string(format!("/proc/{pid}/smaps_rollup")).unwrap_or_default();
-    let own = status.split_once("\nPss:").and_then(|(_, rest)| rest.split_whitespace().next()?.parse().ok());
-    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
-    let children: String =
-        threads.filter_map(|it| fs::read_to_string(it.path().join("children")).ok()).collect();
-    own.unwrap_or(0) + children.split_whitespace().map(kibibytes).sum::<u64>()
 }

@@ -1,7 +1,7 @@
 //! `cargo xtask bench --only verify` measures how soon planted bugs are found and shrunk, how threads scale, and memory.
 
-use crate::bench_grid::release_program;
-use crate::bench_systems::time_and_memory;
+use crate::cost::time_and_memory;
+use crate::process::release_program;
 use std::io;
 use std::ops::RangeInclusive;
 use std::path::Path;

@@ -1,10 +1,9 @@
-//! Runs a command of fencepost in an empty folder, and measures its time and memory.
+//! Measures the time and memory of a command.
 
 use std::path::Path;
-use std::process::Command;
-use std::{fs, io};
-
-use crate::bench_systems::time_and_memory;
+use std::process::{Command, Stdio};
+use std::time::Duration;
+use std::{fs, io, thread};
 
 /// The memory that one command may take.
 pub const MAX_MEGABYTES: u64 = 300;
@@ -44,4 +43,31 @@ fn seconds_of_children() -> io::Result<f64> {
     let stat = fs::read_to_string("/proc/self/stat")?;
     let fields = stat.rsplit(')').next().unwrap_or_default().split_whitespace();
     Ok(fields.skip(13).take(2).filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / 100.0)
+}
+
+/// The seconds that a command takes, and the most megabytes that all its processes had at once.
+#[expect(clippy::disallowed_types, clippy::disallowed_methods, reason = "a benchmark measures real time")]
+pub fn time_and_memory(command: &mut Command) -> io::Result<(f64, u64)> {
+    let start = std::time::Instant::now();
+    let (mut child, mut peak) = (command.stdin(Stdio::null()).stdout(Stdio::null()).spawn()?, 0);
+    loop {
+        match child.try_wait()? {
+            Some(status) if status.success() => {
+                return Ok((start.elapsed().as_secs_f64(), peak * 1024 / 1_000_000));
+            }
+            Some(status) => return Err(io::Error::other(format!("the run ended with {status}"))),
+            None => peak = peak.max(kibibytes(&child.id().to_string())),
+        }
+        thread::sleep(Duration::from_millis(250));
+    }
+}
+
+/// The resident memory of a process and its descendants. A shared page counts once.
+fn kibibytes(pid: &str) -> u64 {
+    let status = fs::read_to_string(format!("/proc/{pid}/smaps_rollup")).unwrap_or_default();
+    let own = status.split_once("\nPss:").and_then(|(_, rest)| rest.split_whitespace().next()?.parse().ok());
+    let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
+    let children: String =
+        threads.filter_map(|it| fs::read_to_string(it.path().join("children")).ok()).collect();
+    own.unwrap_or(0) + children.split_whitespace().map(kibibytes).sum::<u64>()
 }

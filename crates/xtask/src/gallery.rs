@@ -2,9 +2,8 @@
 //!
 //! A test checks that they still have the same sections and rows as the current code. It ignores the numbers.
 
-use crate::bench_grid::release_program;
 use crate::navigation::add_navigation;
-use crate::process::fencepost;
+use crate::process::{fencepost, release_program};
 use crate::shipped::listed;
 use std::fs;
 use std::io;

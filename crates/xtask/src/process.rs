@@ -107,6 +107,15 @@ pub fn fencepost(root: &Path, args: &[&str]) -> io::Result<()> {
     ))
 }
 
+/// Builds the program as it is installed, and returns its path. `FENCEPOST` names another build.
+pub fn release_program(root: &Path) -> io::Result<PathBuf> {
+    if let Some(path) = std::env::var_os("FENCEPOST") {
+        return std::fs::canonicalize(path);
+    }
+    run(cargo(root, BuildRuntime::Madsim, &["build", "--release", "--package", "fencepost"]))?;
+    Ok(target(root).join("release/fencepost"))
+}
+
 /// Runs a command and returns its output. If it fails, the error contains what it printed.
 pub fn output_of(command: &mut Command) -> io::Result<String> {
     let output = command.output()?;

@@ -5,9 +5,9 @@ use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
-use crate::bench_grid::release_program;
 use crate::cost::{MAX_MEGABYTES, MeasuredCommand};
 use crate::outcome::TaskOutcome;
+use crate::process::release_program;
 
 /// A command that is right to fail, or to be unclear.
 struct ExpectedFailure {
