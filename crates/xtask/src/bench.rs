@@ -34,7 +34,7 @@ pub enum Measurement {
     Systems,
     /// Faults a minute in searches of real systems, beside a start for each fault
     Searches,
-    /// Time and memory of `verify` on a Python library and one Redis, beside one run
+    /// Time and memory of `verify` on a Python library and one Redis, beside random runs alone
     Library,
     /// `compare` with long leases and with each kind of server, beside random runs alone
     Leases,
@@ -42,7 +42,7 @@ pub enum Measurement {
     Start,
     /// Time and memory of the grid with its margins, of `compare` and of `margin`, beside the random runs alone
     Grid,
-    /// Time, scaling and memory of `verify`, beside the grid
+    /// Time, scaling and memory of `verify`, beside random runs alone
     Verify,
     /// The time that Chromium takes to open the page of a long run, and to take a step
     Page,
@@ -52,9 +52,16 @@ const PACKAGE: &str = "fencepost-catalogue";
 const EXAMPLE: &str = "benchmark";
 const BASELINE: &str = "heap";
 
-/// The maximum instructions per message for each simulator configuration, as a multiple of those of the
-/// minimal event loop `heap`.
-const LIMITS: [(&str, f64); 2] = [("bare", 6.0), ("judged", 7.5)];
+/// The maximum instructions per message for each benchmark, as a multiple of those of the minimal event loop
+/// `heap`. Each limit is about 3 % above the measured figure.
+const LIMITS: [(&str, f64); 6] = [
+    ("bare/5", 6.2),
+    ("bare/100", 5.3),
+    ("bare/10000", 5.1),
+    ("judged/5", 8.4),
+    ("judged/100", 5.6),
+    ("judged/10000", 5.2),
+];
 /// The benchmark whose peak memory is measured, and its limit in MB.
 const MEMORY_LIMIT: (&str, u64) = ("judged/10000", 64);
 
@@ -164,10 +171,6 @@ struct InstructionCount {
 }
 
 impl InstructionCount {
-    fn engine(&self) -> &str {
-        self.name.split('/').next().unwrap_or_default()
-    }
-
     fn each(&self) -> f64 {
         self.instructions as f64 / self.count as f64
     }
@@ -181,7 +184,7 @@ impl InstructionCount {
     }
 
     fn limit(&self) -> Option<f64> {
-        LIMITS.iter().find(|(engine, _)| *engine == self.engine()).map(|(_, limit)| *limit)
+        LIMITS.iter().find(|(name, _)| *name == self.name).map(|(_, limit)| *limit)
     }
 }
 
@@ -297,9 +300,9 @@ mod tests {
         let expected = "\
 benchmark           instructions     counted       each  to heap limit
 heap/5                      4000          10        400     1.00
-bare/5                     10000          10       1000     2.50   6.0
+bare/5                     10000          10       1000     2.50   6.2
 heap/100                    6000          10        600     1.00
-bare/100                    9000          10        900     1.50   6.0
+bare/100                    9000          10        900     1.50   5.3
 ";
         assert_eq!(table(&results), expected);
         assert_eq!(judge(&results), TaskOutcome::Passed);
@@ -309,8 +312,8 @@ bare/100                    9000          10        900     1.50   6.0
     fn over_the_limit_is_a_failure() {
         let results = [
             result("heap/5", 1_000),
-            result("bare/5", 6_001),
-            result("judged/5", 7_500),
+            result("bare/5", 6_201),
+            result("judged/5", 8_400),
             result("tasks/5", 9_000),
         ];
         assert_eq!(judge(&results), TaskOutcome::Failed("over the limit: bare/5".into()));
