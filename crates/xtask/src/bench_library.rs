@@ -1,12 +1,18 @@
 //! `cargo xtask bench --only library` measures `verify` with Python clients on one Redis: the planted bugs of the tests'
-//! library, and a pass of redis-py. One plain run of redis-py is the baseline.
+//! library, and a pass of redis-py.
 
-use crate::bench_try::binary;
+use crate::baseline;
 use crate::bench_verify::{median, outside_limits, seconds_in};
 use crate::cost::time_and_memory;
+use crate::process::release_program;
 use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
+
+// The limits for elapsed times, as multiples of the baseline.
+const MAX_RATIO_TO_FIND: f64 = 1.6;
+const MAX_RATIO_TO_SHRINK: f64 = 2.8;
+const MAX_RATIO_TO_PASS: f64 = 14.5;
 
 const BUGS: [&str; 7] = [
     "sleeps",
@@ -19,7 +25,7 @@ const BUGS: [&str; 7] = [
 ];
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
-    let (program, folder) = (binary(root)?, tempfile::tempdir()?);
+    let (program, folder) = (release_program(root)?, tempfile::tempdir()?);
     let command = |arguments: &str| {
         let mut command = Command::new(&program);
         command.args(arguments.split(' ')).current_dir(&folder);
@@ -27,6 +33,7 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     };
     fs::copy(root.join("tests/programs/real_systems/library.py"), folder.path().join("library.py"))?;
     let file = fs::read_to_string(root.join("tests/programs/real_systems/library.toml"))?;
+    let baseline = baseline::seconds(&program)?;
     let (mut found, mut shrunk) = (Vec::new(), Vec::new());
     for bug in BUGS {
         fs::write(folder.path().join("lock.toml"), format!("format = 3\n{}", file.replace("BUG", bug)))?;
@@ -41,14 +48,13 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     )?;
     let measure =
         |arguments| time_and_memory(command(arguments).arg(root.join("systems/libraries/redis-py.toml")));
-    // The first run installs the library.
-    let (baseline, _) = measure("run one.toml --lock").and_then(|_| measure("run one.toml --lock"))?;
+    // This run installs the library.
+    measure("run one.toml --lock")?;
     let (seconds, megabytes) = measure("verify --jobs 2")?;
     Ok(outside_limits(&[
-        ("seconds to print the median bug", median(found), 0.0..=20.0),
-        ("seconds to shrink it", median(shrunk), 0.0..=30.0),
-        ("seconds for one plain run", baseline, 0.0..=f64::INFINITY),
-        ("seconds for a pass", seconds, 0.0..=60.0),
+        ("seconds to print the median bug", median(found), 0.0..=MAX_RATIO_TO_FIND * baseline),
+        ("seconds to shrink it", median(shrunk), 0.0..=MAX_RATIO_TO_SHRINK * baseline),
+        ("seconds for a pass", seconds, 0.0..=MAX_RATIO_TO_PASS * baseline),
         ("megabytes for a pass", megabytes as f64, 0.0..=500.0),
     ]))
 }

@@ -4,16 +4,17 @@ use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
+use crate::baseline;
 use crate::bench_grid::outcome;
-use crate::bench_try::binary;
 use crate::outcome::TaskOutcome;
-use crate::process::output_of;
+use crate::process::{output_of, release_program};
 use crate::programs::browser;
 use crate::tools::Tools;
 
 const NEEDED: [&str; 3] = ["chromium", "node", "npm"];
 const MIN_EVENTS: usize = 100_000;
-const MAX_SECONDS: f64 = 2.0;
+/// The limit for opening a page, as a multiple of the baseline.
+const MAX_RATIO: f64 = 0.1;
 /// The lengths of the runs. The second one exceeds the limit on the steps of a page, and has no time limit.
 const LENGTHS: [&str; 2] = ["65s", "300s"];
 
@@ -26,7 +27,8 @@ pub fn run(root: &Path) -> TaskOutcome {
 }
 
 fn misses(root: &Path) -> io::Result<Vec<String>> {
-    let (program, folder, mut misses) = (binary(root)?, tempfile::tempdir()?, Vec::new());
+    let (program, folder, mut misses) = (release_program(root)?, tempfile::tempdir()?, Vec::new());
+    let max_seconds = MAX_RATIO * baseline::seconds(&program)?;
     let replay = |args: &[&str]| {
         output_of(Command::new(&program).args(["replay", "long.toml"]).args(args).current_dir(&folder))
     };
@@ -46,9 +48,10 @@ fn misses(root: &Path) -> io::Result<Vec<String>> {
             "{events:>7} events, {megabytes:.1} MB: opens in {open:.2} s ({used:.2} s of processor time), a step takes {:.0} ms",
             step * 1e3
         );
-        if length == LENGTHS[0] && (events < MIN_EVENTS || open > MAX_SECONDS) {
-            misses
-                .push(format!("the run of {length} needs {MIN_EVENTS} events, and may take {MAX_SECONDS} s"));
+        if length == LENGTHS[0] && (events < MIN_EVENTS || open > max_seconds) {
+            misses.push(format!(
+                "the run of {length} needs {MIN_EVENTS} events, and may take {max_seconds:.2} s"
+            ));
         }
     }
     Ok(misses)

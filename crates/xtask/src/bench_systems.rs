@@ -1,16 +1,19 @@
-//! `cargo xtask bench --only systems` measures a run of three real etcd members, beside the time that it simulates.
+//! `cargo xtask bench --only systems` measures a run of three real etcd members, beside the time that it simulates and the baseline.
 
 use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
-use crate::bench_try::binary;
+use crate::baseline;
+use crate::bench_grid::outcome;
 use crate::cost::time_and_memory;
 use crate::outcome::TaskOutcome;
+use crate::process::release_program;
 use crate::programs::systems;
 use crate::tools::Tools;
 
-const MIN_RATIO: f64 = 10.0;
+/// The limit for the elapsed time of a run, as a multiple of the baseline.
+const MAX_RATIO: f64 = 1.2;
 const MAX_MEGABYTES: u64 = 500;
 /// The length of the scenario. The warm-up and the calm tail count as cost only.
 const SECONDS: f64 = 60.0;
@@ -24,21 +27,26 @@ pub fn run(root: &Path) -> TaskOutcome {
     if let Some(problem) = problem.or_else(|| systems::install(root).pop()) {
         return TaskOutcome::NotRun(problem);
     }
+    outcome(misses(root))
+}
+
+fn misses(root: &Path) -> io::Result<Vec<String>> {
+    let program = release_program(root)?;
     let mut misses = Vec::new();
     for (name, fault) in CASES {
-        let (seconds, megabytes) = match binary(root).and_then(|binary| measure(root, &binary, fault)) {
-            Ok(figures) => figures,
-            Err(error) => return TaskOutcome::Failed(error.to_string()),
-        };
-        let ratio = SECONDS / seconds;
+        let baseline = baseline::seconds(&program)?;
+        let (seconds, megabytes) = measure(root, &program, fault)?;
+        let speed = SECONDS / seconds;
+        let ratio = seconds / baseline;
         println!(
-            "{name:<12} {SECONDS} s in {seconds:.1} s: {ratio:.1} times as fast as real time, {megabytes} MB"
+            "{name:<12} {SECONDS} s in {seconds:.1} s: {speed:.1} times as fast as real time, \
+             {ratio:.3} times the baseline, {megabytes} MB"
         );
-        if ratio < MIN_RATIO || megabytes > MAX_MEGABYTES {
-            misses.push(format!("{name} needs {MIN_RATIO} times real time in {MAX_MEGABYTES} MB"));
+        if ratio > MAX_RATIO || megabytes > MAX_MEGABYTES {
+            misses.push(format!("{name} may take {MAX_RATIO} times the baseline and {MAX_MEGABYTES} MB"));
         }
     }
-    if misses.is_empty() { TaskOutcome::Passed } else { TaskOutcome::Failed(misses.join("; ")) }
+    Ok(misses)
 }
 
 /// The time of one run with three clients, and the most memory that all its processes had at once.

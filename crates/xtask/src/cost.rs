@@ -20,14 +20,13 @@ pub struct MeasuredCommand {
 
 impl MeasuredCommand {
     /// Spaces separate the `arguments`. No other child of this process may end meanwhile.
-    pub fn run(program: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
-        let folder = tempfile::tempdir()?;
+    pub fn run(program: &Path, folder: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
         let mut command = Command::new("sh");
-        command.args(["-c", SCRIPT, "sh"]).arg(program).args(arguments.split(' ')).current_dir(&folder);
+        command.args(["-c", SCRIPT, "sh"]).arg(program).args(arguments.split(' ')).current_dir(folder);
         let before = seconds_of_children()?;
         let (seconds, megabytes) = time_and_memory(&mut command)?;
         let processor_seconds = seconds_of_children()? - before;
-        let read = |name| fs::read_to_string(folder.path().join(name));
+        let read = |name| fs::read_to_string(folder.join(name));
         let code = read("code")?.trim().parse().map_err(io::Error::other)?;
         Ok(MeasuredCommand { code, output: read("output")?, seconds, processor_seconds, megabytes })
     }

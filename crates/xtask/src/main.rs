@@ -4,6 +4,7 @@
 //! This crate depends on no other crate of the project, so it works even if they do not compile.
 
 mod arm;
+mod baseline;
 mod bench;
 mod bench_grid;
 mod bench_leases;

@@ -52,7 +52,8 @@ fn surprises(root: &Path, words: &[String]) -> io::Result<Vec<String>> {
     }
     let mut surprises = Vec::new();
     for command in selected(commands, words).map_err(io::Error::other)? {
-        let result = MeasuredCommand::run(&program, &command)?;
+        let folder = tempfile::tempdir()?;
+        let result = MeasuredCommand::run(&program, folder.path(), &command)?;
         println!("{command:<32}{:<9}{}", verdict(result.code), result.figures());
         if let Some(surprise) = surprise(&command, &result) {
             eprintln!("SURPRISE: `{command}` {surprise}\n{}", result.output);

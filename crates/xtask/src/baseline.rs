@@ -1,0 +1,45 @@
+//! The baseline for limits on time: random runs without a search, which show how fast the machine is right now.
+//!
+//! A limit is a multiple of the baseline, about 1.5 times the measured one. The cost of the random runs themselves
+//! has its limit in the benchmark `instructions`.
+
+use std::io;
+use std::path::Path;
+
+use crate::cost::MeasuredCommand;
+
+/// With one thread, the processor time does not depend on how many threads run at once.
+const ARGUMENTS: &str = "run four-locks --seeds 50 --ask --jobs 1";
+
+/// Measures the baseline's processor time. `program` has to be a release build, or else the limits do not fit.
+pub fn seconds(program: &Path) -> io::Result<f64> {
+    let cost = measure(program, tempfile::tempdir()?.path(), ARGUMENTS)?;
+    println!("{:<58}{}", "baseline", cost.figures());
+    Ok(cost.processor_seconds)
+}
+
+/// Runs these commands in one folder, and describes those that miss their limits. Each command comes with the limit
+/// for its processor time.
+pub fn costly_commands(program: &Path, cases: &[(&str, f64)], max_megabytes: u64) -> io::Result<Vec<String>> {
+    let folder = tempfile::tempdir()?;
+    let mut misses = Vec::new();
+    for &(arguments, limit) in cases {
+        // The speed of a shared machine changes within minutes, so each command gets a fresh baseline.
+        let baseline = seconds(program)?;
+        let cost = measure(program, folder.path(), arguments)?;
+        let ratio = cost.processor_seconds / baseline;
+        println!("{arguments:<58}{}, {ratio:.3} times the baseline", cost.figures());
+        if ratio > limit || cost.megabytes > max_megabytes {
+            misses.push(format!("`{arguments}` may take {limit} times the baseline and {max_megabytes} MB"));
+        }
+    }
+    Ok(misses)
+}
+
+fn measure(program: &Path, folder: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
+    let result = MeasuredCommand::run(program, folder, arguments)?;
+    if result.code != 0 {
+        return Err(io::Error::other(format!("`{arguments}` ended with {}", result.code)));
+    }
+    Ok(result)
+}
