@@ -8,7 +8,7 @@ use std::path::Path;
 
 use crate::cost::MeasuredCommand;
 
-/// With one thread, the processor time does not depend on how many threads run at once.
+/// One thread, so that the number of cores does not matter.
 const ARGUMENTS: &str = "run four-locks --seeds 50 --ask --jobs 1";
 
 /// Measures the baseline's processor time. `program` has to be a release build, or else the limits do not fit.
