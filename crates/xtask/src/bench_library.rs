@@ -10,9 +10,9 @@ use std::process::Command;
 use std::{fs, io};
 
 // The limits for elapsed times, as multiples of the baseline.
-const MAX_RATIO_TO_FIND: f64 = 1.6;
+const MAX_RATIO_TO_FIND: f64 = 1.2;
 const MAX_RATIO_TO_SHRINK: f64 = 2.8;
-const MAX_RATIO_TO_PASS: f64 = 14.5;
+const MAX_RATIO_TO_PASS: f64 = 9.7;
 
 const BUGS: [&str; 7] = [
     "sleeps",
