@@ -53,9 +53,9 @@ const EXAMPLE: &str = "benchmark";
 const BASELINE: &str = "heap";
 
 /// The maximum instructions per message for each benchmark, as a multiple of those of the minimal event loop
-/// `heap`. Each limit is about 3 % above the measured figure.
+/// `heap`. Each limit is at most 5 % above the measured figure.
 const LIMITS: [(&str, f64); 6] = [
-    ("bare/5", 6.2),
+    ("bare/5", 6.0),
     ("bare/100", 5.3),
     ("bare/10000", 5.1),
     ("judged/5", 8.4),
@@ -300,7 +300,7 @@ mod tests {
         let expected = "\
 benchmark           instructions     counted       each  to heap limit
 heap/5                      4000          10        400     1.00
-bare/5                     10000          10       1000     2.50   6.2
+bare/5                     10000          10       1000     2.50   6.0
 heap/100                    6000          10        600     1.00
 bare/100                    9000          10        900     1.50   5.3
 ";
@@ -312,7 +312,7 @@ bare/100                    9000          10        900     1.50   5.3
     fn over_the_limit_is_a_failure() {
         let results = [
             result("heap/5", 1_000),
-            result("bare/5", 6_201),
+            result("bare/5", 6_001),
             result("judged/5", 8_400),
             result("tasks/5", 9_000),
         ];
