@@ -15,6 +15,7 @@ const ARGUMENTS: &str = "run four-locks --seeds 50 --ask --jobs 1";
 pub fn seconds(program: &Path) -> io::Result<f64> {
     let cost = measure(program, tempfile::tempdir()?.path(), ARGUMENTS)?;
     println!("{:<58}{}", "baseline", cost.figures());
+    assert!(cost.processor_seconds > 0.0, "no limit can be checked against a baseline of zero");
     Ok(cost.processor_seconds)
 }
 
