@@ -62,7 +62,12 @@ fn a_power_cut_undoes_the_writes_since_the_last_sync() {
             "os.mkdir('d'); os.rename('f', 'd/f'); os.rename('d', 'e'); os.remove('e/../e/f'); os.rmdir('e/')",
             "abcd",
         ),
-        ("os.symlink(os.getcwd(), '/tmp/l'); open('/tmp/l/f', 'w'); os.remove('/tmp/l/f')", "abcd"),
+        // A fixed name could exist in the real `/tmp`, and the machine would then get that entry, read-only.
+        (
+            "import tempfile; link = tempfile.mkdtemp(dir='/tmp') + '/link'; os.symlink(os.getcwd(), link); \
+             open(link + '/f', 'w'); os.remove(link + '/f')",
+            "abcd",
+        ),
     ] {
         assert_eq!(after_power_cut(&format!("{synced}; {script}"), false), left, "{script}");
     }
