@@ -1,6 +1,6 @@
 //! Measures code on tokio in the simulator: openraft beside the shipped Raft lock, and an echo server beside
-//! madsim-tokio. Fails if openraft makes less than a third as many runs a second, or if the echo server takes more
-//! than twice the time of madsim-tokio.
+//! madsim-tokio. Fails if openraft makes less than an eighth as many runs a second, or if the echo server takes more
+//! than four times the time of madsim-tokio.
 
 use fencepost::Catalogue;
 use fencepost::scenario::parse;
