@@ -4,7 +4,6 @@
 //! vary between runs, so they are compared with limits. They are measured on the catalogue's example
 //! `benchmark`, which describes the benchmarks and their names.
 
-use crate::bench_grid;
 use crate::tools::Tools;
 use std::fs;
 use std::io;
@@ -79,11 +78,11 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Size => (part, crate::bench_size::run(root)),
         Measurement::Tokio => (part, tokio(root)),
         Measurement::Systems => (part, crate::bench_systems::run(root)),
-        Measurement::Searches => (part, bench_grid::outcome(crate::bench_searches::misses(root))),
-        Measurement::Library => (part, bench_grid::outcome(crate::bench_library::misses(root))),
-        Measurement::Leases => (part, bench_grid::outcome(crate::bench_leases::misses(root))),
-        Measurement::Grid => (part, bench_grid::outcome(bench_grid::misses(root))),
-        Measurement::Verify => (part, bench_grid::outcome(crate::bench_verify::misses(root))),
+        Measurement::Searches => (part, TaskOutcome::of_misses(crate::bench_searches::misses(root))),
+        Measurement::Library => (part, TaskOutcome::of_misses(crate::bench_library::misses(root))),
+        Measurement::Leases => (part, TaskOutcome::of_misses(crate::bench_leases::misses(root))),
+        Measurement::Grid => (part, TaskOutcome::of_misses(crate::bench_grid::misses(root))),
+        Measurement::Verify => (part, TaskOutcome::of_misses(crate::bench_verify::misses(root))),
         Measurement::Page => (part, crate::bench_page::run(root)),
         Measurement::Start => (part, crate::bench_start::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),

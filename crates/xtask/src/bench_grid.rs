@@ -4,7 +4,6 @@ use std::io;
 use std::path::Path;
 
 use crate::baseline;
-use crate::outcome::TaskOutcome;
 use crate::process::release_program;
 
 const MAX_MEGABYTES: u64 = 200;
@@ -23,15 +22,6 @@ const CASES: [(&str, f64); 10] = [
     ("margin pause/quorum --axis pause.hold", 0.25),
     ("margin pause/raft --axis pause.hold", 0.36),
 ];
-
-/// Passes if a benchmark has missed none of its limits.
-pub fn outcome(misses: io::Result<Vec<String>>) -> TaskOutcome {
-    match misses {
-        Ok(misses) if misses.is_empty() => TaskOutcome::Passed,
-        Ok(misses) => TaskOutcome::Failed(misses.join("; ")),
-        Err(error) => TaskOutcome::Failed(error.to_string()),
-    }
-}
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     baseline::costly_commands(&release_program(root)?, &CASES, MAX_MEGABYTES)

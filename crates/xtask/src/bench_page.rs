@@ -5,7 +5,6 @@ use std::process::Command;
 use std::{fs, io};
 
 use crate::baseline;
-use crate::bench_grid::outcome;
 use crate::outcome::TaskOutcome;
 use crate::process::{output_of, release_program};
 use crate::programs::browser;
@@ -22,7 +21,7 @@ pub fn run(root: &Path) -> TaskOutcome {
     let tools = Tools::find_or_install(NEEDED.iter());
     match tools.problem(&NEEDED).or_else(|| browser::install(root, &tools).err()) {
         Some(problem) => TaskOutcome::NotRun(problem),
-        None => outcome(misses(root)),
+        None => TaskOutcome::of_misses(misses(root)),
     }
 }
 

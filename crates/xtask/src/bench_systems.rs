@@ -5,7 +5,6 @@ use std::process::Command;
 use std::{fs, io};
 
 use crate::baseline;
-use crate::bench_grid::outcome;
 use crate::cost::time_and_memory;
 use crate::outcome::TaskOutcome;
 use crate::process::release_program;
@@ -27,7 +26,7 @@ pub fn run(root: &Path) -> TaskOutcome {
     if let Some(problem) = problem.or_else(|| systems::install(root).pop()) {
         return TaskOutcome::NotRun(problem);
     }
-    outcome(misses(root))
+    TaskOutcome::of_misses(misses(root))
 }
 
 fn misses(root: &Path) -> io::Result<Vec<String>> {

@@ -18,6 +18,15 @@ impl TaskOutcome {
         TaskOutcome::Failed(String::new())
     }
 
+    /// Passes if a benchmark has missed none of its limits.
+    pub fn of_misses(misses: std::io::Result<Vec<String>>) -> TaskOutcome {
+        match misses {
+            Ok(misses) if misses.is_empty() => TaskOutcome::Passed,
+            Ok(misses) => TaskOutcome::Failed(misses.join("; ")),
+            Err(error) => TaskOutcome::Failed(error.to_string()),
+        }
+    }
+
     pub fn word(&self) -> &'static str {
         match self {
             TaskOutcome::Passed => "passed",
