@@ -26,6 +26,10 @@ mod api_93d2a312;
 mod api_a7ac828d;
 #[rustfmt::skip]
 #[allow(deprecated, unused_imports, reason = "it only names things")]
+#[path = "aaf5b78b/api.rs"]
+mod api_aaf5b78b;
+#[rustfmt::skip]
+#[allow(deprecated, unused_imports, reason = "it only names things")]
 #[path = "db900f8/api.rs"]
 mod api_db900f8;
 #[rustfmt::skip]
