@@ -9,12 +9,13 @@ mod arithmetic;
 mod compare;
 mod locks;
 mod plain_runs;
+mod regressions;
 mod sessions;
 mod setting;
 
 use crate::support::env_number;
-use answer::{Answer, Flaw, Safe};
-use fencepost_sweep::{Harm, each_in_parallel, threads};
+use answer::{Answer, Flaw};
+use fencepost_sweep::{each_in_parallel, threads};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
 use setting::{Column, Setting, settings};
@@ -54,7 +55,12 @@ fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, flaws: fn(&Sett
         let flaws = flaws(&setting);
         if !flaws.is_empty() {
             let lines = flaws.iter().map(|(flaw, why)| format!("# {seed}/{number} {flaw:?}: {why}\n"));
-            println!("{}{}", String::from_iter(lines), setting.text());
+            let file = toml::to_string(&setting).unwrap();
+            println!(
+                "{}{}\n# As a file for `regressions`:\n{file}",
+                String::from_iter(lines),
+                setting.text()
+            );
         }
         BTreeSet::from_iter(flaws.into_iter().map(|(flaw, _)| flaw))
     });
@@ -88,127 +94,6 @@ fn the_count_is_right_for_repeated_faults_of_redlock() {
             && it.lease <= 10.0
     };
     audit(3, 1_000, is_wanted, |it| flaws(it, &[plain_runs::check]));
-}
-
-/// Each of these failures is so rare that plain runs take long to show it.
-#[test]
-fn the_search_finds_failures_that_need_exact_times() {
-    let answer = |setting: Setting| Answer::of("drawn", &setting.text());
-    assert_eq!(answer(drawn(2, 762)).worst, Some(Harm::Data), "the work ends just before a renewal");
-    assert_eq!(answer(drawn(2, 405)).worst, Some(Harm::Data), "a short tenure follows a long one");
-    let outlasted = answer(drawn(2, 778));
-    assert_eq!(outlasted.worst, Some(Harm::Data), "a rival counts the lease from its very beginning");
-    assert!(outlasted.safe_up_to().unwrap_or(0.0) < 0.06, "a shorter partition begins later");
-    assert!(answer(drawn(2, 927)).worst.is_some(), "splits follow each other at their shortest gap");
-    let wide = Setting { size: (0.017_705, 6.019_863), ..drawn(2, 976) };
-    assert!(answer(wide).worst.is_some(), "only a split that is shorter than the lease does harm");
-}
-
-/// `margin` has lost an update with a pause of 936 ms.
-#[test]
-fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
-    let answer = Answer::of("drawn", &drawn(9, 133).text());
-    assert!(matches!(answer.margin(Harm::Data).unwrap().safe, Some(Safe::UpTo(0.8..0.936))), "{answer:?}");
-}
-
-/// If the partition begins just before the write, it outlasts the write's last retransmission.
-#[test]
-fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {
-    assert_eq!(Answer::of("drawn", &drawn(9, 439).text()).worst, Some(Harm::Data));
-}
-
-/// These splits are too short for a failover. They do harm only if they hold up a renewal, or its answer.
-#[test]
-fn a_split_is_also_tried_with_the_holder_away_from_the_leader() {
-    for number in [617, 751] {
-        assert_eq!(Answer::of("drawn", &drawn(9, number).text()).worst, Some(Harm::Data), "{number}");
-    }
-}
-
-/// A plain run has an outage after a partition of 3.9 s, which begins over a second before the write.
-#[test]
-fn the_shortest_harmful_fault_may_begin_long_before_a_message() {
-    let answer = Answer::of("drawn", &drawn(9, 736).text());
-    assert!(matches!(answer.margin(Harm::Progress).unwrap().safe, Some(Safe::UpTo(..3.9))), "{answer:?}");
-}
-
-/// Two commands also agree if both miss a harm, so the grid has to find it with a fault of at most so many seconds.
-fn assert_commands_agree(setting: &Setting, harm: Harm, seconds: f64) {
-    let answer = Answer::of("drawn", &setting.text());
-    let breaks = answer.margin(harm).and_then(|margin| margin.breaks);
-    assert!(breaks.is_some_and(|breaks| breaks <= seconds), "{answer:?}");
-    assert_eq!(agreement::check(setting, &answer), []);
-}
-
-/// A cut of 1 ms gives two holders if rivals then outbid the renewal. None of 2,000 plain runs shows that.
-#[test]
-fn margin_finds_the_rare_failure_that_the_grid_finds() {
-    assert_commands_agree(&drawn(9, 622), Harm::Exclusion, 0.01);
-}
-
-/// The grid loses an update if etcd's leader is without power for 14 s.
-#[test]
-fn advise_limits_a_failover_if_the_client_waits_for_the_dead_server() {
-    assert_commands_agree(&drawn(9, 595), Harm::Data, 14.0);
-}
-
-/// Each new leader starts the lease again. A longer partition would let it run out.
-#[test]
-fn partitions_that_end_just_before_the_lease_keep_a_dead_lock_alive() {
-    let wide = Setting { size: (3.591_167, 40.699_89), clients: 2, servers: 3, ..drawn(8, 141) };
-    assert_eq!(Answer::of("drawn", &wide.text()).worst, Some(Harm::Progress));
-}
-
-/// Plain runs have shown each of these harms, at these sizes.
-#[test]
-fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
-    let margin = |number, harm| Answer::of("drawn", &drawn(7, number).text()).margin(harm).cloned();
-    let safe = |number, harm| margin(number, harm).unwrap().safe.unwrap();
-    assert!(margin(141, Harm::Exclusion).is_some(), "the rival polls just after the lease has ended");
-    assert!(margin(884, Harm::Data).is_some(), "a retransmission delays the end of the work");
-    assert!(matches!(safe(811, Harm::Data), Safe::UpTo(..2.9)), "a rival comes just before a late write");
-    assert!(
-        matches!(safe(145, Harm::Exclusion), Safe::UpTo(..2.4)),
-        "the partition begins between two steps"
-    );
-    assert!(matches!(safe(456, Harm::Data), Safe::From(0.04..)), "a longer crash begins earlier");
-    let answer = |number| Answer::of("drawn", &drawn(8, number).text());
-    assert_eq!(answer(478).worst, Some(Harm::Data), "a split parts the holder from the only server");
-    let is_small = answer(884).safe_up_to().is_some_and(|safe| safe < 4.6);
-    assert!(is_small, "the server wakes just after the lease has ended");
-}
-
-/// The holder in a plan of format 3 backs off like its eight rivals, and loses its lease without a fault.
-#[test]
-fn a_crowd_does_not_outbid_the_renewals_of_quorum() {
-    let scenario =
-        crate::support::parse_scenario("crowd", &drawn(7, 228).text().replace("250000us", "400ms"));
-    let losses = |format| {
-        let runs = (0..10).map(|seed| {
-            let plan = fencepost_model::Plan { format, faults: Vec::new(), ..scenario.plan("it", seed) };
-            crate::support::run_plan(&plan)
-        });
-        runs.filter(|run| run.judgement.seen.iter().any(|event| event == "loss-notice")).count()
-    };
-    assert!(losses(3) > 0);
-    assert_eq!(losses(4), 0);
-}
-
-/// A plain lock reuses the runs of its fenced twin.
-#[test]
-fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
-    for column in [Column::Pause, Column::Partition] {
-        let plain =
-            Setting { lock: "quorum", column, checks_versions: false, size: (0.01, 2.0), ..drawn(7, 141) };
-        let fenced = Setting { lock: "quorum-fenced", ..plain.clone() };
-        let twin = format!("[variant.twin]\n{}[[fault]]", fenced.lock_keys());
-        let [alone, together] = [plain.text(), plain.text().replace("[[fault]]", &twin)].map(|text| {
-            let grid = answer::event("run FILE --grid --ask --no-store", "drawn", &text, "grid");
-            grid["cells"].as_array().unwrap().iter().find(|cell| cell["variant"] == "it").unwrap().clone()
-        });
-        assert_eq!(Answer::of_cell(&alone).worst, Some(Harm::Data));
-        assert_eq!(alone, together);
-    }
 }
 
 #[test]

@@ -4,17 +4,18 @@ use super::locks::{PRESETS, ROWS};
 use proptest::bool::weighted;
 use proptest::prelude::*;
 use proptest::sample::select;
+use serde::{Deserialize, Deserializer, Serialize};
 
 pub type Range = (f64, f64);
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Renewal {
     Never,
     Background,
     ByHolder,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Network {
     Default,
     Rack,
@@ -23,7 +24,7 @@ pub enum Network {
 }
 
 /// The columns of `four-locks`.
-#[derive(Clone, Copy, Debug, PartialEq)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Column {
     CrashHolder,
     Partition,
@@ -37,9 +38,18 @@ pub enum Column {
     Split,
 }
 
-#[derive(Clone, Debug)]
+/// An alias, because serde would otherwise borrow the name from the file.
+type LockName = &'static str;
+
+fn lock_name<'de, D: Deserializer<'de>>(file: D) -> Result<LockName, D::Error> {
+    Ok(String::deserialize(file)?.leak())
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
 pub struct Setting {
-    pub lock: &'static str,
+    #[serde(deserialize_with = "lock_name")]
+    pub lock: LockName,
     pub lease: f64,
     pub servers: u32,
     pub retries_slowly: bool,

@@ -1,0 +1,169 @@
+//! Settings whose answers are hard to find. Each is a file in this folder, so it does not depend on how the audit draws.
+//!
+//! The audit prints such a file for each setting that it finds wrong.
+
+use super::agreement;
+use super::answer::{self, Answer, Safe};
+use super::setting::{Column, Setting};
+use crate::support::ROOT;
+use fencepost_sweep::Harm;
+
+fn saved(name: &str) -> Setting {
+    let text = std::fs::read_to_string(format!("{ROOT}/tests/audit/regressions/{name}.toml")).unwrap();
+    toml::from_str(&text).unwrap()
+}
+
+fn answer(name: &str) -> Answer {
+    Answer::of("drawn", &saved(name).text())
+}
+
+/// Each of these failures is so rare that plain runs take long to show it.
+#[test]
+fn the_search_finds_failures_that_need_exact_times() {
+    assert_eq!(
+        answer("work-ends-before-renewal").worst,
+        Some(Harm::Data),
+        "the work ends just before a renewal"
+    );
+    assert_eq!(
+        answer("short-tenure-after-long").worst,
+        Some(Harm::Data),
+        "a short tenure follows a long one"
+    );
+    let outlasted = answer("rival-counts-the-lease");
+    assert_eq!(outlasted.worst, Some(Harm::Data), "a rival counts the lease from its very beginning");
+    assert!(outlasted.safe_up_to().is_some_and(|safe| safe < 0.06), "a shorter partition begins later");
+    assert!(answer("splits-in-a-row").worst.is_some(), "splits follow each other at their shortest gap");
+    assert!(
+        answer("split-shorter-than-lease").worst.is_some(),
+        "only a split that is shorter than the lease does harm"
+    );
+}
+
+/// `margin` has lost an update with a pause of 936 ms.
+#[test]
+fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
+    let answer = answer("failover-grants-twice");
+    assert!(matches!(answer.margin(Harm::Data).unwrap().safe, Some(Safe::UpTo(0.8..0.936))), "{answer:?}");
+}
+
+/// If the partition begins just before the write, it outlasts the write's last retransmission.
+#[test]
+fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {
+    assert_eq!(answer("early-partition").worst, Some(Harm::Data));
+}
+
+/// These splits are too short for a failover. They do harm only if they hold up a renewal, or its answer.
+#[test]
+fn a_split_is_also_tried_with_the_holder_away_from_the_leader() {
+    for name in ["holder-away-from-leader-1", "holder-away-from-leader-2"] {
+        assert_eq!(answer(name).worst, Some(Harm::Data), "{name}");
+    }
+}
+
+/// A plain run has an outage after a partition of 3.9 s, which begins over a second before the write.
+#[test]
+fn the_shortest_harmful_fault_may_begin_long_before_a_message() {
+    let answer = answer("partition-long-before-write");
+    assert!(matches!(answer.margin(Harm::Progress).unwrap().safe, Some(Safe::UpTo(..3.9))), "{answer:?}");
+}
+
+/// Two commands also agree if both miss a harm, so the grid has to find it with a fault of at most so many seconds.
+fn assert_commands_agree(setting: &Setting, harm: Harm, seconds: f64) {
+    let answer = Answer::of("drawn", &setting.text());
+    let breaks = answer.margin(harm).and_then(|margin| margin.breaks);
+    assert!(breaks.is_some_and(|breaks| breaks <= seconds), "{answer:?}");
+    assert_eq!(agreement::check(setting, &answer), []);
+}
+
+/// A cut of 1 ms gives two holders if rivals then outbid the renewal. None of 2,000 plain runs shows that.
+#[test]
+fn margin_finds_the_rare_failure_that_the_grid_finds() {
+    assert_commands_agree(&saved("outbid-renewal"), Harm::Exclusion, 0.01);
+}
+
+/// The grid loses an update if etcd's leader is without power for 14 s.
+#[test]
+fn advise_limits_a_failover_if_the_client_waits_for_the_dead_server() {
+    assert_commands_agree(&saved("client-waits-for-dead-leader"), Harm::Data, 14.0);
+}
+
+/// Each new leader starts the lease again. A longer partition would let it run out.
+#[test]
+fn partitions_that_end_just_before_the_lease_keep_a_dead_lock_alive() {
+    assert_eq!(answer("dead-lock-kept-alive").worst, Some(Harm::Progress));
+}
+
+/// Plain runs have shown each of these harms, at these sizes.
+#[test]
+fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
+    let margin = |name, harm| answer(name).margin(harm).cloned();
+    let safe = |name, harm| margin(name, harm).unwrap().safe.unwrap();
+    assert!(
+        margin("poll-after-expiry", Harm::Exclusion).is_some(),
+        "the rival polls just after the lease has ended"
+    );
+    assert!(
+        margin("retransmission-delays-work", Harm::Data).is_some(),
+        "a retransmission delays the end of the work"
+    );
+    assert!(
+        matches!(safe("rival-before-late-write", Harm::Data), Safe::UpTo(..2.9)),
+        "a rival comes just before a late write"
+    );
+    assert!(
+        matches!(safe("partition-between-steps", Harm::Exclusion), Safe::UpTo(..2.4)),
+        "the partition begins between two steps"
+    );
+    assert!(
+        matches!(safe("longer-crash-begins-earlier", Harm::Data), Safe::From(0.04..)),
+        "a longer crash begins earlier"
+    );
+    assert_eq!(
+        answer("holder-parted-from-server").worst,
+        Some(Harm::Data),
+        "a split parts the holder from the only server"
+    );
+    let is_small = answer("server-wakes-after-expiry").safe_up_to().is_some_and(|safe| safe < 4.6);
+    assert!(is_small, "the server wakes just after the lease has ended");
+}
+
+/// The holder in a plan of format 3 backs off like its eight rivals, and loses its lease without a fault.
+#[test]
+fn a_crowd_does_not_outbid_the_renewals_of_quorum() {
+    let scenario = crate::support::parse_scenario(
+        "crowd",
+        &saved("crowd-of-quorum").text().replace("250000us", "400ms"),
+    );
+    let losses = |format| {
+        let runs = (0..10).map(|seed| {
+            let plan = fencepost_model::Plan { format, faults: Vec::new(), ..scenario.plan("it", seed) };
+            crate::support::run_plan(&plan)
+        });
+        runs.filter(|run| run.judgement.seen.iter().any(|event| event == "loss-notice")).count()
+    };
+    assert!(losses(3) > 0);
+    assert_eq!(losses(4), 0);
+}
+
+/// A plain lock reuses the runs of its fenced twin.
+#[test]
+fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
+    for column in [Column::Pause, Column::Partition] {
+        let plain = Setting {
+            lock: "quorum",
+            column,
+            checks_versions: false,
+            size: (0.01, 2.0),
+            ..saved("poll-after-expiry")
+        };
+        let fenced = Setting { lock: "quorum-fenced", ..plain.clone() };
+        let twin = format!("[variant.twin]\n{}[[fault]]", fenced.lock_keys());
+        let [alone, together] = [plain.text(), plain.text().replace("[[fault]]", &twin)].map(|text| {
+            let grid = answer::event("run FILE --grid --ask --no-store", "drawn", &text, "grid");
+            grid["cells"].as_array().unwrap().iter().find(|cell| cell["variant"] == "it").unwrap().clone()
+        });
+        assert_eq!(Answer::of_cell(&alone).worst, Some(Harm::Data));
+        assert_eq!(alone, together);
+    }
+}
