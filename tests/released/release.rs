@@ -24,7 +24,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The commit of each release, oldest first.
-const RELEASES: [&str; 7] = ["db900f8", "a7ac828d", "00210ff7", "e31ba632", "93d2a312", "f9526dda", "aaf5b78b"];
+const RELEASES: [&str; 7] =
+    ["db900f8", "a7ac828d", "00210ff7", "e31ba632", "93d2a312", "f9526dda", "aaf5b78b"];
 
 pub struct Release {
     pub name: &'static str,

@@ -26,3 +26,11 @@ pub fn job_remarks(catalogue: &Catalogue, job: &Job, locks: &[Variant], notes: &
         distinct(locks.iter().flat_map(|lock| job.contradictions(catalogue, lock))).into_iter().map(finding);
     distinct(notes).into_iter().map(|note| row(UNCLEAR, "Note", note)).chain(findings).collect()
 }
+
+/// The reason why a job with this workload gets no recommendation.
+pub(crate) fn untested_workload(name: &str) -> String {
+    format!(
+        "The workload `{name}` was not run, and a fix for one row need not protect it. To run it, write a scenario \
+         file with `workload.use = \"{name}\"`."
+    )
+}

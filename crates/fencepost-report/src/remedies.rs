@@ -2,6 +2,7 @@
 
 use crate::advice::{assignment, hazard_amount, headline, lock_description, noun};
 use crate::formatting::{counted, distinct, list};
+use crate::job_remarks::untested_workload;
 use crate::width::{TEXT, wrapped};
 use fencepost_advise::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
 use fencepost_advise::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
@@ -169,6 +170,9 @@ fn quotient(amount: u64, of: u64) -> String {
 /// Draws conclusions from the table, including whether a lock is needed at all.
 fn sentences(remedies: &Remedies) -> Vec<String> {
     let Some((as_it_is, tried)) = remedies.rows.split_first() else { return Vec::new() };
+    if let Some(workload) = remedies.untested_workload {
+        return vec![format!("No recommendation. {}", untested_workload(workload))];
+    }
     let mut sentences = Vec::new();
     let untried = untried(remedies);
     let (scope, caveat) = match untried.as_str() {
@@ -306,6 +310,7 @@ pub fn to_json(advice: &Advice, remedies: &Remedies) -> Value {
         "hazards": hazards,
         "failing": unchanged.iter().map(|cell| cell.failing_runs).sum::<usize>(),
         "changes": rows.collect::<Vec<_>>(),
+        "untested-workload": remedies.untested_workload,
         "stopped": remedies.stopped,
     })
 }

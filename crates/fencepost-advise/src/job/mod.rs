@@ -39,6 +39,8 @@ pub struct JobAnswer {
     pub rows: Vec<RowAnswer>,
     /// Sentences about values that were not used as given.
     pub notes: Vec<String>,
+    /// The workload that the job names, if the runs have another one.
+    pub untested_workload: Option<String>,
     /// The largest faults that the user has measured.
     pub measured: BTreeMap<FaultFamily, Span>,
     /// `None` unless the job comes from a file.

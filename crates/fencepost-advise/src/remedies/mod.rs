@@ -29,6 +29,8 @@ pub struct Remedies {
     /// The result for the unchanged lock, followed by one for each change that was fully tested.
     pub rows: Vec<RemedyResult>,
     pub stopped: bool,
+    /// The workload that the file names, if the runs have another one. No change is then known to be enough.
+    pub untested_workload: Option<&'static str>,
 }
 
 /// The hazards that still do harm after one change to the lock, and what the change costs.
@@ -123,7 +125,17 @@ pub fn remedies(
         }
         rows.push(row);
     }
-    Ok(Remedies { hazards, rows, stopped: stop.is_raised() })
+    let untested_workload = advice.use_case.filter(|_| !advice.variant.is_semaphore()).map(|it| it.word());
+    if untested_workload.is_some() {
+        rows.iter_mut().for_each(|row| put_in_doubt(&mut row.cells));
+    }
+    Ok(Remedies { hazards, rows, stopped: stop.is_raised(), untested_workload })
+}
+
+fn put_in_doubt(cells: &mut [HazardOutcome]) {
+    for cell in cells {
+        cell.doubt.get_or_insert(ToleranceDoubt::NotPromised);
+    }
 }
 
 /// The amount of a hazard to test: the user's figure, or else the smallest that did harm, or 0.
@@ -179,7 +191,7 @@ impl RemedyTrial<'_> {
         // A value that was not used as given leaves every result in doubt, unless the lock is replaced.
         let keeps_lock = !matches!(change, RemedyChange::Lock { .. } | RemedyChange::NoLock(_));
         if keeps_lock && self.advised.not_as_given().next().is_some() {
-            cells.iter_mut().for_each(|cell| cell.doubt = cell.doubt.or(Some(ToleranceDoubt::NotPromised)));
+            put_in_doubt(&mut cells);
         }
         let crowd = |count| Contention::of(self.catalogue, advice, &study.calm, count, self.options);
         let (alone, all) = (crowd(1)?, crowd(CROWD)?);

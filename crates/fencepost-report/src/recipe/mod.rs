@@ -5,6 +5,9 @@ use fencepost_scenario::Cure;
 pub const OUTSIDE_CALLS: &str =
     "This does not protect a call to an outside service. Such a call needs an idempotency key.";
 
+pub(crate) const REPEATED_WORK: &str =
+    "Redoing the work can repeat an outside call, or a write whose reply was lost.";
+
 fencepost_model::named! {
     /// The place of the protected data.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -14,6 +14,7 @@ pub(super) struct Choices<'a> {
     /// In the order of the table.
     pub all: Vec<Choice<'a>>,
     are_named: bool,
+    untested_workload: Option<&'a str>,
     /// The reason why the run is not whole; `None` if it is.
     incomplete: Option<String>,
 }
@@ -43,6 +44,7 @@ impl<'a> Choices<'a> {
         Choices {
             all: locks.zip(&job.rows).map(choice).collect(),
             are_named: job.are_named,
+            untested_workload: job.untested_workload.as_deref(),
             incomplete: report.loaded.incomplete(),
         }
     }
@@ -61,7 +63,9 @@ impl<'a> Choices<'a> {
     }
 
     fn safe(&self) -> impl Iterator<Item = &Choice<'a>> {
-        self.all.iter().filter(|it| self.incomplete.is_none() && it.safety() == Safety::Safe)
+        self.all.iter().filter(|it| {
+            self.incomplete.is_none() && self.untested_workload.is_none() && it.safety() == Safety::Safe
+        })
     }
 
     pub fn verdict(&self) -> Verdict {
@@ -88,13 +92,16 @@ impl<'a> Choices<'a> {
         let runs = counted(best.row.mixed.as_ref().map_or(0, |it| it.runs), "run");
         let mut reason =
             format!("That protected the data under every fault below, and in {runs} with mixed faults.");
-        reason.extend(super::operations::all_clear(best.row).map(|sentence| format!(" {sentence}")));
+        reason.extend(super::operations::scope(best.row).map(|sentence| format!(" {sentence}")));
         Verdict { headline, reason, recommended: Some(best.row.name.clone()) }
     }
 
     fn why_none(&self) -> String {
         if let Some(why) = &self.incomplete {
             return format!("The run is incomplete: {why}.");
+        }
+        if let Some(workload) = self.untested_workload {
+            return crate::job_remarks::untested_workload(workload);
         }
         let objected = self.safe().find_map(|it| Some(format!("With {}, {}.", it.row.name, it.objection()?)));
         let unknown = self.all.iter().find(|it| it.safety() == Safety::NotKnown);

@@ -18,7 +18,7 @@ use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
 use crate::grid::short::{AT_RISK, ShortGrid};
 use crate::grid::words;
-use crate::recipe::{DataStore, OUTSIDE_CALLS, recipes, token_source};
+use crate::recipe::{DataStore, OUTSIDE_CALLS, REPEATED_WORK, recipes, token_source};
 use choice::{Choice, Choices};
 use fencepost_advise::job::{JobAnswer, RowAnswer};
 use fencepost_explore::grid::{FaultFamily, GridTable};
@@ -26,6 +26,7 @@ use fencepost_model::Gate;
 use fencepost_scenario::Cure;
 
 const LIMITS: &str = "What sets each limit?";
+const ONE_ROW: &str = "The simulated job reads one existing row, works, and updates that row.";
 
 pub(super) struct ShortAnswer<'a> {
     table: &'a GridTable,
@@ -84,6 +85,7 @@ impl<'a> ShortAnswer<'a> {
     fn add_job(&mut self, report: &ReportContext<'_>, job: &JobAnswer) {
         let choices = Choices::of(report, job);
         self.remarks = remarks(job);
+        self.keys.push(ONE_ROW.to_owned());
         self.keys.extend(words::doubts(&[self.table]));
         self.keys.extend(stop_key(&choices.all));
         for (label, choice) in self.grid.labels.iter_mut().zip(&choices.all) {
@@ -147,8 +149,11 @@ impl Code {
 
     fn of(choice: &Choice<'_>) -> Option<Code> {
         let (cure, lock) = (choice.cure()?, &choice.lock.head.lock);
-        let notes =
-            (cure == Cure::Fence).then(|| token_source(lock)).into_iter().chain([OUTSIDE_CALLS]).collect();
+        let notes = (cure == Cure::Fence)
+            .then(|| token_source(lock))
+            .into_iter()
+            .chain([REPEATED_WORK, OUTSIDE_CALLS])
+            .collect();
         Some(Code { recipes: recipes(cure, lock), notes }).filter(|code| !code.recipes.is_empty())
     }
 }

@@ -5,6 +5,7 @@ use fencepost_advise::job::{OperationEffect, OperationResult, RowAnswer};
 use maud::{Markup, html};
 
 pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";
+const SCOPE: &str = "The operations strike only the lock's servers and clients, never the data.";
 
 fn safe_way(result: &OperationResult) -> &str {
     match (&result.safe_way, result.effect) {
@@ -28,11 +29,13 @@ pub(super) fn rows(row: &RowAnswer) -> Vec<(&'static str, String)> {
     distinct(harmful(row).map(safe_way)).into_iter().filter_map(of_way).collect()
 }
 
-/// A sentence in place of the rows, if there are none; `None` if there are, or if no operation was tried.
-pub(super) fn all_clear(row: &RowAnswer) -> Option<String> {
-    let count = row.operations.len();
-    (count > 0 && harmful(row).next().is_none())
-        .then(|| format!("None of {count} operations, such as a restore from a backup, broke it."))
+/// Says what the operations have struck, and whether all were harmless. `None` if none was tried.
+pub(super) fn scope(row: &RowAnswer) -> Option<String> {
+    let count = Some(row.operations.len()).filter(|count| *count > 0)?;
+    Some(match harmful(row).next() {
+        None => format!("None of {count} operations, such as a restore from a backup, broke it. {SCOPE}"),
+        Some(_) => SCOPE.to_owned(),
+    })
 }
 
 /// A table for each lock.
@@ -43,7 +46,7 @@ pub(super) fn html(rows: &[RowAnswer]) -> Markup {
             h3 #operations { "Operations, lock by lock" }
             p.note {
                 "Each operation strikes while a client holds the lock, in a few runs. Those that a model does not offer are left out. "
-                "For the story of a run, give it to " code { "fencepost replay" } " in the folder of this report."
+                (SCOPE) " For the story of a run, give it to " code { "fencepost replay" } " in the folder of this report."
             }
         }
         @for row in tried {

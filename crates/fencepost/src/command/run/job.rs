@@ -62,6 +62,7 @@ impl JobSuite {
                 are_named: true,
                 notes,
                 measured: guard.job.measured(),
+                untested_workload: guard.job.file.locks[0].advice.use_case.map(|it| it.word().to_owned()),
                 ..JobAnswer::default()
             },
             source: Source::File(Box::new(guard)),
