@@ -85,6 +85,13 @@ impl Judge {
         self
     }
 
+    /// Measures only the acquires and the overruns, which is all that the search for margins reads.
+    #[doc(hidden)]
+    pub fn with_lean_measures(mut self) -> Judge {
+        self.meter = Some(Box::new(Meter::lean(self.state.roster())));
+        self
+    }
+
     /// The state of all locks after the last event.
     pub const fn state(&self) -> &LockState {
         &self.state

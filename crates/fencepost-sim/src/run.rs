@@ -220,9 +220,14 @@ impl RunInputs<'_> {
                 Vec::new().into()
             };
             let judge = Judge::with(roster, rules, properties);
-            Box::new(if options.measure { judge.with_measures() } else { judge })
+            Box::new(match options.measure {
+                true if self.topology.is_lean => judge.with_lean_measures(),
+                true => judge.with_measures(),
+                false => judge,
+            })
         });
-        let log = EventLog::new(judge, options.record).comparing(options.compare).listing(options.places);
+        let mut log = EventLog::new(judge, options.record).comparing(options.compare).listing(options.places);
+        log.needs_digest = !self.topology.is_lean;
         match self.topology.outline {
             Some(_) => log.outlining(),
             None => log.following_news(self.plan.workload.skips_idle),

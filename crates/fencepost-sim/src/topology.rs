@@ -26,6 +26,7 @@ pub struct Topology {
     /// Lock names, indexed by [`LockId`](fencepost_model::LockId).
     pub(crate) names: Arc<[Arc<str>]>,
     pub(crate) outline: Option<Outline>,
+    pub(crate) is_lean: bool,
 }
 
 /// The places that the outline of a run has.
@@ -50,6 +51,7 @@ impl Topology {
             names: roster.locks.iter().map(|lock| lock.name.clone()).collect(),
             roster: Arc::new(roster),
             outline: None,
+            is_lean: false,
         }
     }
 
@@ -58,6 +60,12 @@ impl Topology {
     #[doc(hidden)]
     pub fn outlined(self, outline: Option<Outline>) -> Topology {
         Topology { outline, ..self }
+    }
+
+    /// Makes runs leave out their digest, and all measurements that the search for margins does not read.
+    #[doc(hidden)]
+    pub fn lean(self) -> Topology {
+        Topology { is_lean: true, ..self }
     }
 
     pub fn rules(&self) -> &Arc<Rules> {

@@ -15,6 +15,8 @@ use fencepost_model::{
 
 #[derive(Debug)]
 pub struct Meter {
+    /// Whether only the acquires and the overruns are measured.
+    is_lean: bool,
     measures: Measures,
     /// For each lock, the start of the current hand-over: when the holder called release while another owner
     /// was waiting.
@@ -36,6 +38,7 @@ impl Meter {
         let probes = |process: &usize| matches!(roster.processes.get(*process), Some(it) if it.role == ProcessRole::Probe);
         let owners = roster.owners.iter().filter(|owner| !probes(&owner.process.index())).count();
         Meter {
+            is_lean: false,
             measures: Measures { owners: owners as u32, ..Measures::default() },
             released: vec![None; locks],
             repeating_since: vec![None; roster.owners.len()],
@@ -49,9 +52,13 @@ impl Meter {
         }
     }
 
+    pub(crate) fn lean(roster: &Roster) -> Meter {
+        Meter { is_lean: true, ..Meter::new(roster) }
+    }
+
     /// Processes an event before it is applied to `state`.
     pub fn before(&mut self, event: &Event, state: &LockState) {
-        if state.calm_tail_start().is_none() {
+        if !self.is_lean && state.calm_tail_start().is_none() {
             self.recoveries.before(event, state);
         }
     }
@@ -70,6 +77,9 @@ impl Meter {
             && state.rules().features.optimistic
         {
             self.lost_conflict(tag, state);
+        }
+        if self.is_lean {
+            return;
         }
         if let Some((tenure, _)) = state.changes().ranked {
             self.recoveries.began(tenure, state);
@@ -143,6 +153,9 @@ impl Meter {
 
     pub fn finish(self, state: &LockState) -> Measures {
         let until = state.calm_tail_start().unwrap_or_else(|| state.now());
+        if self.is_lean {
+            return Measures { until_us: until.0 / 1_000, ..self.measures };
+        }
         Measures {
             until_us: until.0 / 1_000,
             time: self.durations.close(until),

@@ -198,7 +198,7 @@ impl<'a> SearchTarget<'a> {
         let places = if outline.is_some() { FaultPlaceListing::Listed } else { FaultPlaceListing::Off };
         let options = RunOptions { measure: true, compare: false, early_tail, places, ..self.options(false) };
         self.monitored(plan, || {
-            let topology = self.topology(plan).outlined(outline);
+            let topology = self.topology(plan).outlined(outline).lean();
             self.run_here(&topology, buffers, plan, options)
         })
     }

@@ -179,6 +179,8 @@ pub(super) struct Runner<'a> {
     /// The faults of the file after which a rival was still there. The empty name stands for any run with a rival.
     contested: BTreeSet<String>,
     is_out_of_budget: bool,
+    /// Whether an outage is the harm in question.
+    pub seeks_outage: bool,
     pub has_unrepeatable_run: bool,
     /// Whether another server has taken over in any run.
     pub has_failover: bool,
@@ -212,6 +214,7 @@ impl<'a> Runner<'a> {
             unjudged: BTreeSet::new(),
             contested: BTreeSet::new(),
             is_out_of_budget: false,
+            seeks_outage: false,
             has_unrepeatable_run: false,
             has_failover: false,
             has_promotion: false,
@@ -271,7 +274,14 @@ impl<'a> Runner<'a> {
     /// Runs a candidate, and returns the run with its outline.
     pub fn record(&mut self, candidate: &Candidate) -> Result<RunResult, String> {
         let (target, stage, faults, within) = (&self.target, &self.stage, &self.faults, self.within.as_ref());
-        let mut rig = Rig { target, stage, faults, within, buffers: &mut self.buffers };
+        let mut rig = Rig {
+            target,
+            stage,
+            faults,
+            within,
+            seeks_outage: self.seeks_outage,
+            buffers: &mut self.buffers,
+        };
         let runs = rig.runs(candidate, Some(Outline::Steps))?;
         let run = runs[0].1.clone();
         let trial = Trial::of(candidate, runs, true);
@@ -284,19 +294,21 @@ impl<'a> Runner<'a> {
         let (target, stage, faults, within) = (&self.target, &self.stage, &self.faults, self.within.as_ref());
         let is_watched = purpose == Purpose::Watch;
         let outline = is_watched.then_some(Outline::Requests);
+        let seeks_outage = self.seeks_outage;
         let trial = |candidate: &Candidate, buffers: &mut RunBuffers| {
-            let runs = Rig { target, stage, faults, within, buffers }.runs(candidate, outline)?;
+            let runs =
+                Rig { target, stage, faults, within, seeks_outage, buffers }.runs(candidate, outline)?;
             Ok(Trial::of(candidate, runs, is_watched))
         };
         if self.threads.min(batch.len()) > 1 {
             return each_in_parallel(batch, self.threads, |it| trial(it, &mut RunBuffers::default()));
         }
         let shared_or_new = |candidate: &&Candidate| {
-            if let Some(shared) = self.from_twin.take(candidate, is_watched) {
+            if let Some(shared) = self.from_twin.take(candidate, is_watched, seeks_outage) {
                 return Ok(shared);
             }
             let new = trial(candidate, &mut self.buffers)?;
-            self.for_twin.iter_mut().for_each(|runs| runs.keep(candidate, is_watched, &new));
+            self.for_twin.iter_mut().for_each(|runs| runs.keep(candidate, is_watched, seeks_outage, &new));
             Ok(new)
         };
         batch.iter().map(shared_or_new).collect()

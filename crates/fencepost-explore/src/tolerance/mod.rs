@@ -44,6 +44,7 @@ use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
 use candidate::{Candidate, Runner};
 use faults::Faults;
+use fencepost_model::property_name::{KEEPS_SERVING, PROGRESS};
 use fencepost_model::{Assumption, FaultKind, Plan, Span, Standing};
 use fencepost_sweep::{Harm, StopFlag};
 use std::collections::{BTreeMap, BTreeSet};
@@ -201,6 +202,7 @@ impl<'a> Search<'a> {
     }
 
     pub fn answer(&mut self, question: Question<'_>) -> Result<Answer, String> {
+        self.runner.seeks_outage = [PROGRESS, KEEPS_SERVING].into_iter().any(question.harm);
         let survey = self.survey(question.sizes)?;
         let tenures = self.tenures()?;
         let mut limit = narrow::limit(&mut self.runner, &tenures, &survey, question)?;
@@ -263,6 +265,7 @@ impl<'a> Search<'a> {
 
     /// The violations of each candidate with these sizes that breaks anything.
     pub fn failures(&mut self, sizes: Sizes) -> Result<Vec<Broken>, String> {
+        self.runner.seeks_outage = true;
         let survey = self.survey(sizes)?;
         let broken = |candidate: &Candidate| self.runner.known(candidate).map(|it| it.broken.clone());
         Ok(survey.failing.iter().filter_map(broken).collect())

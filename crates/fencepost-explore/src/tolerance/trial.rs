@@ -73,6 +73,8 @@ pub(super) struct Rig<'r, 'a> {
     pub stage: &'r Stage,
     pub faults: &'r Faults,
     pub within: Option<&'r ClaimLimits>,
+    /// Whether the harm in question is an outage, for which a rival that has left always has to come back.
+    pub seeks_outage: bool,
     pub buffers: &'r mut RunBuffers,
 }
 
@@ -130,7 +132,7 @@ impl Rig<'_, '_> {
 
     /// Runs a duel only until its clients have finished, which saves the time in which idle servers talk to each other.
     ///
-    /// It is run again with the scenario's clients if a rival has left, or if a fault that cannot move did not strike.
+    /// It is run again with the scenario's clients if a needed rival has left, or if a fault that cannot move did not strike.
     fn duel(&mut self, plan: Plan, outline: Option<Outline>) -> Result<Runs, String> {
         let mut plan = Arc::new(plan);
         let mut run = self.judged_as_duel(&plan, SearchRun { early_tail: true, outline })?;
@@ -141,7 +143,10 @@ impl Rig<'_, '_> {
         let is_missed = |(fault, outcome): (_, &FaultOutcome)| {
             *outcome == FaultOutcome::NotFired && !self.faults.can_move(origin(fault))
         };
-        let is_short = rival_left(&run) || plan.faults.iter().zip(&run.fault_outcomes).any(is_missed);
+        // A rival can damage nothing unless some holder has outlasted its lock.
+        let has_overrun = run.measures.as_ref().is_some_and(|it| it.overruns != Default::default());
+        let lacks_rival = rival_left(&run) && (has_overrun || outline.is_some() || self.seeks_outage);
+        let is_short = lacks_rival || plan.faults.iter().zip(&run.fault_outcomes).any(is_missed);
         let again = (is_short && tail_began < plan.length).then(|| self.stage.as_written(&plan));
         if let Some(last) = violations(&run).map(|violation| violation.at.since(Instant::START)).max() {
             let over = faults_end(&plan, &run, |_| true).max(tail_began);

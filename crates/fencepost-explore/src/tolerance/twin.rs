@@ -11,8 +11,13 @@ use std::sync::Arc;
 #[derive(Default)]
 pub(crate) struct TwinRuns(BTreeMap<Key, Trial>);
 
-/// A candidate, and whether it was watched.
-type Key = ((u64, u64), bool);
+/// A candidate, and the way in which it was run.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Key {
+    candidate: (u64, u64),
+    is_watched: bool,
+    seeks_outage: bool,
+}
 
 /// Whether these variants of a scenario differ only in their fence or version check.
 ///
@@ -29,7 +34,13 @@ pub(crate) fn are_twins(scenario: &Scenario, fenced: &Variant, plain: &Variant) 
 }
 
 impl TwinRuns {
-    pub(super) fn keep(&mut self, candidate: &Candidate, is_watched: bool, trial: &Trial) {
+    pub(super) fn keep(
+        &mut self,
+        candidate: &Candidate,
+        is_watched: bool,
+        seeks_outage: bool,
+        trial: &Trial,
+    ) {
         let is_uneventful = trial.runs.iter().all(|(_, run)| {
             let mut verdicts = run.judgement.properties.iter().map(|report| &report.verdict);
             let has_refusal = run.judgement.seen.iter().any(|event| event == "write-refused");
@@ -37,13 +48,18 @@ impl TwinRuns {
         });
         // The random values of the scenario's own runs depend on more than the key says.
         if is_uneventful && !candidate.world.is_seed {
-            self.0.insert((candidate.key(), is_watched), trial.clone());
+            self.0.insert(Key { candidate: candidate.key(), is_watched, seeks_outage }, trial.clone());
         }
     }
 
     /// The trial that this candidate of the plain lock would have; `None` if it has to be run.
-    pub(super) fn take(&mut self, candidate: &Candidate, is_watched: bool) -> Option<Trial> {
-        let mut trial = self.0.remove(&(candidate.key(), is_watched))?;
+    pub(super) fn take(
+        &mut self,
+        candidate: &Candidate,
+        is_watched: bool,
+        seeks_outage: bool,
+    ) -> Option<Trial> {
+        let mut trial = self.0.remove(&Key { candidate: candidate.key(), is_watched, seeks_outage })?;
         for (plan, _) in &mut trial.runs {
             let plan = Arc::make_mut(plan);
             plan.variant = candidate.world.plan.variant.clone();

@@ -155,11 +155,12 @@ impl Narrower<'_, '_> {
         let below = self.towards(least, &lead, kind, &suspects)?;
         let has_none_below =
             below.safe == below.breaks || below.safe <= noise(&self.runner.stage.written, kind);
-        if !(has_none_below && is_crash(kind) && self.question.seeks_upper_limit) {
+        // A long crash is harmless only if no other server takes over meanwhile.
+        let may_have_one_above = is_crash(kind) && !self.runner.has_failover;
+        if !(has_none_below && may_have_one_above && self.question.seeks_upper_limit) {
             return Ok(below);
         }
         let above = self.towards(most.max(below.breaks), &below.lead, kind, &suspects)?;
-        // A long crash is harmless only if no other server takes over meanwhile.
         Ok(if above.safe == above.breaks || self.runner.has_failover { below } else { above })
     }
 
