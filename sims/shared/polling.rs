@@ -13,6 +13,16 @@ pub(crate) async fn pause_before_retry(env: &impl Env, (least, most): (Span, Spa
     next < until
 }
 
+/// Sleeps between two attempts of a background task. Under a long lease, an idle period can lengthen this pause.
+#[cfg(feature = "simulator")]
+pub(crate) async fn pause_in_background(env: &impl Env, pause: Span) {
+    if env.skips_long_waits() {
+        env.sleep_until_retry(env.mono() + pause).await;
+    } else {
+        env.sleep(pause).await;
+    }
+}
+
 /// Repeats an attempt to acquire a lock until it returns `Ok`, or until the next one would begin after `until`.
 pub(crate) async fn repeat_attempts<T>(
     env: &impl Env,

@@ -51,6 +51,12 @@ pub trait Env: Clone + 'static {
         self.sleep_until(at)
     }
 
+    /// Whether the simulator skips idle time under a long lease. Background retries may then slow down too.
+    #[doc(hidden)]
+    fn skips_long_waits(&self) -> bool {
+        false
+    }
+
     /// Starts a task in the client process. It outlives the call that started it, but not the
     /// process.
     fn spawn(&self, task: impl Future<Output = ()> + 'static) -> Self::Task;

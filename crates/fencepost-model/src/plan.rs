@@ -10,8 +10,9 @@ use std::fmt;
 
 /// The version of the serialised form of [`Plan`]. Format 1 has no groups of targets, shapes or `flap`, and only a
 /// new client asks for the lock after its faults. Up to format 2, disks and TCP are kinder to programs, and no fault
-/// waits for an election. Up to format 3, TCP does not retransmit as Linux does.
-pub const PLAN_FORMAT: u32 = 4;
+/// waits for an election. Up to format 3, TCP does not retransmit as Linux does. Up to format 4, idle periods
+/// postpone fewer timers.
+pub const PLAN_FORMAT: u32 = 5;
 
 /// The name of a run: `scenario/variant@seed`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]

@@ -4,13 +4,13 @@ use super::RaftDefect;
 use super::commands::{HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::settings::{RaftSettings, Waiting};
 use super::table::LockTable;
-use crate::shared::polling::{UndoOnDrop, repeat_attempts};
+use crate::shared::polling::{UndoOnDrop, pause_in_background, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::log::{CommandOutcome, LogClient, Members, PendingCommand};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
 };
-use fencepost_model::{Mono, Refusal, Token};
+use fencepost_model::{Mono, Refusal, Span, Token};
 use std::cell::Cell;
 use std::rc::Rc;
 use std::sync::Arc;
@@ -77,6 +77,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
                 {
                     return;
                 }
+                pause_in_background(&env, Span::ZERO).await;
             }
         })
     }

@@ -3,6 +3,7 @@
 use super::commands::LockRows;
 use super::defects::SqlTableDefect;
 use crate::shared::background_renewal::OwnedTask;
+use crate::shared::polling::pause_in_background;
 use crate::stores::Purpose;
 use crate::stores::sql::{RowCondition, RowStatement, SqlAnswer};
 use fencepost_lock::{
@@ -62,12 +63,15 @@ impl OwnRow {
             let (end, mut pause) = (env.mono() + retry_for, client.retry_min);
             loop {
                 let is_last = env.mono() >= end;
-                match row.rows.clear_row(&row.name, RowCondition::Owner(row.owner)).await {
+                let slowest = match row.rows.clear_row(&row.name, RowCondition::Owner(row.owner)).await {
                     Reply::Done(SqlAnswer::Row(_)) => return,
                     Reply::Done(SqlAnswer::Nothing) if is_last => return,
-                    _ => env.sleep(pause).await,
-                }
-                pause = pause.saturating_mul(4).min(client.command_timeout);
+                    // The row is gone, so further attempts are only a precaution.
+                    Reply::Done(SqlAnswer::Nothing) if env.skips_long_waits() => retry_for,
+                    _ => client.command_timeout,
+                };
+                pause_in_background(env, pause).await;
+                pause = pause.saturating_mul(4).min(slowest);
             }
         });
     }

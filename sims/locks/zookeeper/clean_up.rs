@@ -1,7 +1,7 @@
 //! Deletes a node in the background after the call that used it has ended.
 
 use super::client::{Client, ZooKeeperSession};
-use crate::shared::polling::UndoOnDrop;
+use crate::shared::polling::{UndoOnDrop, pause_in_background};
 use crate::stores::Purpose;
 use crate::stores::log::Members;
 use crate::stores::zookeeper::{Tree, ZooKeeperAnswer, ZooKeeperCommand};
@@ -45,7 +45,7 @@ impl<E: Env, P: Members<Tree>> UnusedNode<E, P> {
                 Reply::Done(_) => return,
                 _ => {}
             }
-            client.env.sleep(retry).await;
+            pause_in_background(&client.env, retry).await;
         }
     }
 }

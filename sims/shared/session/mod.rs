@@ -11,7 +11,7 @@ pub(crate) use rules::{SessionRules, SilenceLimit};
 pub(crate) use store::{SessionId, SessionStore};
 pub(crate) use tolerance::{delay_takeover, session_tolerances};
 
-use crate::shared::polling::UndoOnDrop;
+use crate::shared::polling::{UndoOnDrop, pause_in_background};
 use crate::stores::Purpose;
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{Env, Extended, Lease, Reply, TaskHandle};
@@ -226,7 +226,7 @@ impl<E: Env, P: Members<M>, M: SessionStore> Session<E, P, M> {
             if let Reply::Done(_) = self.log.send(Purpose::Release, M::close(self.id), until).await {
                 return;
             }
-            self.env.sleep(self.rules.retry).await;
+            pause_in_background(&self.env, self.rules.retry).await;
         }
     }
 }

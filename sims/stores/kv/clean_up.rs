@@ -113,7 +113,11 @@ impl<E: Env, P: KeyValue> Undo<E, P> {
                 return;
             }
             self.env.sleep_until_retry(began + gap).await;
-            gap = gap.saturating_mul(2).min(self.pace.slowest);
+            gap = match reply {
+                // The key is gone, so further attempts are only a precaution.
+                Reply::Done(_) if self.env.skips_long_waits() => gap.saturating_mul(4).min(self.pace.lease),
+                _ => gap.saturating_mul(2).min(self.pace.slowest),
+            };
         }
     }
 

@@ -223,9 +223,12 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
             // Pause if no leader is known, or if the members keep redirecting to each other.
             if hint.is_none() || hops > 2 {
                 let next = until.min(self.env.mono() + self.pause);
-                let has_asked_all = !*was_sent && hint.is_none() && hops % self.members.count() == 0;
+                let ends_round = hops % self.members.count() == 0;
+                let has_asked_all = !*was_sent && hint.is_none() && ends_round;
                 if has_asked_all && purpose == Purpose::Acquire {
                     self.env.sleep_until_retry(next).await;
+                } else if ends_round && self.env.skips_long_waits() {
+                    fencepost_lock::race(self.env.sleep_until_retry(next), self.env.sleep_until(until)).await;
                 } else {
                     self.env.sleep_until(next).await;
                 }

@@ -18,8 +18,7 @@ use super::message::{LogAnswerOf, LogRequest, LogRequestOf, Proposal};
 use super::record::StoredSnapshot;
 use super::sessions::Sessions;
 use super::storage::LogStorage;
-use super::{LogSettings, ProtocolDefects, ReadMode, StateMachine, to_bytes};
-use super::{journal, promises};
+use super::{LogSettings, ProtocolDefects, ReadMode, StateMachine, journal, promises, to_bytes};
 use crate::stores::kv::{arm, next_beat};
 use cluster::Cluster;
 use fencepost_model::{Digest, FaultKind, LogChange, Mono, Plan, ProcessId, Span};
@@ -31,6 +30,8 @@ use std::collections::{BTreeMap, VecDeque};
 use std::rc::Rc;
 
 const TICK: u32 = 0;
+/// An election that has not succeeded within this many time-outs waits for something to change.
+const ELECTION_ROUNDS: u64 = 6;
 /// The time of a watch is over. Only needed if ticks can be late.
 const WATCH_ENDS: u32 = 1;
 /// The member has lost entries on which its leader counts.
@@ -541,6 +542,8 @@ impl<M: StateMachine> Server for LogServer<M> {
         if self.raft_node().leads() || self.raft_node().has_heard_from_leader(half_timeout) {
             let settles_in = self.settles_in(world);
             world.repeating_timer(at, TICK, settles_in);
+        } else if world.skips_futile_ticks() {
+            world.repeating_timer(at, TICK, self.settings.election_timeout.saturating_mul(ELECTION_ROUNDS));
         } else {
             world.timer(at, TICK);
         }

@@ -5,14 +5,13 @@ use super::{SearchFindings, SearchProgress, SearchTarget, Strategy};
 use fencepost_model::{Plan, Span, format_number};
 use fencepost_sweep::{Crash, StandingKind};
 use serde::{Deserialize, Serialize};
-use std::fs;
-use std::io;
 use std::path::Path;
 use std::sync::Arc;
+use std::{fs, io};
 
 /// Formats 1 and 2 have `what` instead of `search`. Format 1 also lacks `first-crash` and `unclear`.
-/// Up to format 3, the plans have format 1. From format 6 on, they can have format 4.
-const FORMAT: u32 = 6;
+/// Up to format 3, the plans have format 1. From format 6 on, they can have format 4, and from 7 on, format 5.
+const FORMAT: u32 = 7;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -15,6 +15,7 @@ impl Scenario {
         match self.format {
             ..=3 if self.repeats_one_run() => 2,
             4 if self.repeats_one_run() => 3,
+            5 if self.repeats_one_run() => 4,
             _ => PLAN_FORMAT,
         }
     }
@@ -25,6 +26,7 @@ impl Scenario {
         match plan.format {
             ..=2 => 3,
             3 => 4,
+            4 => 5,
             _ => SCENARIO_FORMAT,
         }
     }

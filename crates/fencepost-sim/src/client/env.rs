@@ -191,6 +191,10 @@ impl Env for SimEnv {
         Sleep { env: self.clone(), at, wait: None, is_before_retry: true }
     }
 
+    fn skips_long_waits(&self) -> bool {
+        self.shared.state.borrow().skips_long_waits()
+    }
+
     fn spawn(&self, task: impl Future<Output = ()> + 'static) -> SimTask {
         self.spawn_task(None, None, Box::pin(task))
     }

@@ -145,6 +145,18 @@ impl<'a> ServerContext<'a> {
         self.state.idle.is_allowed()
     }
 
+    /// Whether this run also skips the ticks that can change nothing, such as those of an election without a majority.
+    #[doc(hidden)]
+    pub fn skips_futile_ticks(&self) -> bool {
+        self.state.skips_futile_ticks()
+    }
+
+    /// Whether this run skips idle time under a long lease.
+    #[doc(hidden)]
+    pub fn skips_long_waits(&self) -> bool {
+        self.state.skips_long_waits()
+    }
+
     /// The time since a fault last began or ended. It may only decide how soon a repeating timer settles.
     #[doc(hidden)]
     pub fn time_since_fault(&self) -> Span {

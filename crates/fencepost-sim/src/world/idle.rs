@@ -11,6 +11,9 @@ use fencepost_check::Rules;
 use fencepost_model::{Instant, Mono, ProcessId, Span};
 use std::rc::Rc;
 
+/// The longest idle period under a lease of 80 s.
+const LONG_PERIOD: Span = Span::from_secs(10);
+
 #[derive(Default)]
 pub(crate) struct Idle {
     /// The length of the longest idle period; zero if the plan has none.
@@ -47,6 +50,16 @@ impl Idle {
 }
 
 impl WorldState {
+    /// Whether servers skip the ticks that can change nothing, such as those of an election without a majority.
+    pub fn skips_futile_ticks(&self) -> bool {
+        self.idle.is_allowed() && self.plan.format > 4
+    }
+
+    /// Whether idle periods are so long that background retries would take most of the steps.
+    pub fn skips_long_waits(&self) -> bool {
+        self.skips_futile_ticks() && self.idle.longest > LONG_PERIOD
+    }
+
     /// Sets a timer that an idle period may postpone, once there has been no news for `settles_in` and a call.
     /// Returns whether it was postponed.
     pub fn set_repeating_timer(

@@ -28,7 +28,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// `runtime`, and no `unasked`. Format 2 has no search, no sizes of faults, no `unused` and no `story.html`.
 /// Format 3 has no outages, no margins, and nothing about single faults of a scenario.
 /// Format 4 requires nothing of the search, and has no `job` and no causes of margins.
-pub const STORE_FORMAT: u32 = 6;
+/// Up to format 6, no plan has format 5.
+pub const STORE_FORMAT: u32 = 7;
 
 /// The file `run.json`, which says what was run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -72,6 +72,10 @@ pub struct Sentinel {
     /// Replies to vote requests that are held back until the vote has been synced to disk.
     pending_replies: Vec<(ProcessId, FailoverMessage)>,
     syncs: u32,
+    /// The number of the timer for the next check. Earlier timers are ignored.
+    alarm: u32,
+    /// Whether that timer leaves out checks that would do nothing.
+    skips_checks: bool,
 }
 
 /// Another sentinel, as this one sees it.
@@ -121,6 +125,8 @@ impl Sentinel {
             hello_at: Mono(0),
             pending_replies: Vec::new(),
             syncs: 0,
+            alarm: 0,
+            skips_checks: false,
         }
     }
 
@@ -140,6 +146,35 @@ impl Sentinel {
         let agree =
             self.others.iter().filter(|it| it.says_down && now <= it.reported_at + OPINION_VALIDITY).count();
         self.is_subjectively_down(now) && agree + 1 >= self.settings.quorum
+    }
+
+    /// Whether every check up to this time would do nothing, unless a message comes.
+    fn is_calm_until(&mut self, last_check: Mono) -> bool {
+        let primary = self.election.primary;
+        let all_follow =
+            self.nodes.others(primary).filter_map(|node| node.report).all(|it| it.follows == Some(primary));
+        all_follow && self.failover.is_none() && !self.is_subjectively_down(last_check)
+    }
+
+    /// Sets the timer for the next check that has something to do.
+    fn arm_check(&mut self, world: &mut ServerContext<'_>) {
+        let next_message = Mono(self.ping_at.min(self.hello_at).0.next_multiple_of(CHECK_INTERVAL.0));
+        let last_skipped = Mono(next_message.0 - CHECK_INTERVAL.0);
+        self.skips_checks = world.skips_futile_ticks() && self.is_calm_until(last_skipped);
+        if self.skips_checks {
+            self.checked_at = last_skipped;
+            world.timer(next_message, self.alarm);
+        } else {
+            arm(world, CHECK_INTERVAL, self.alarm);
+        }
+    }
+
+    fn resume_checks_unless_calm(&mut self, world: &mut ServerContext<'_>) {
+        if self.skips_checks && !self.is_calm_until(self.checked_at) {
+            self.skips_checks = false;
+            self.alarm += 1;
+            arm(world, CHECK_INTERVAL, self.alarm);
+        }
     }
 
     fn check(&mut self, world: &mut ServerContext<'_>) {
@@ -342,9 +377,11 @@ impl Server for Sentinel {
         }
     }
 
-    fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
-        self.check(world);
-        arm(world, CHECK_INTERVAL, 0);
+    fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
+        if timer == self.alarm {
+            self.check(world);
+            self.arm_check(world);
+        }
     }
 
     fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {
@@ -378,6 +415,7 @@ impl Server for Sentinel {
             }
             _ => {}
         }
+        self.resume_checks_unless_calm(world);
     }
 
     fn synced(&mut self, world: &mut ServerContext<'_>, ticket: u32) {
@@ -403,6 +441,7 @@ impl Server for Sentinel {
             self.failover = Some(Failover { epoch: self.election.epoch, began, step: Step::Elect });
             self.persist(world);
         }
+        self.resume_checks_unless_calm(world);
         begins || operation.is_target
     }
 
