@@ -18,7 +18,7 @@ const LAYERS: [&str; 25] = [
     "fencepost-sweep",
     "fencepost-explore",
     "fencepost-verify",
-    "fencepost-advise",
+    "fencepost-job",
     "fencepost-catalogue",
     "fencepost-tokio",
     "fencepost-io",

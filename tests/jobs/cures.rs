@@ -3,12 +3,12 @@
 use super::event;
 use crate::support::{CATALOGUE, INDEX, TempProject, is_long};
 use fencepost::StopFlag;
-use fencepost_advise::job::{MixedFaults, RowAnswer};
 use fencepost_explore::grid::FaultFamily;
-use fencepost_explore::job::{Job, Tolerated, WhatIf, named_variants};
+use fencepost_job::{MixedFaults, RowAnswer, Tolerated, WhatIf, named_variants, work_under};
 use fencepost_model::{Gate, Span};
-use fencepost_scenario::Variant;
+use fencepost_scenario::{Job, Variant};
 use fencepost_sim::Runtime;
+use fencepost_sweep::job::apply_job;
 use fencepost_sweep::store::SettingChange;
 use serde_json::Value;
 
@@ -23,7 +23,7 @@ fn rows(answer: &Value) -> Vec<RowAnswer> {
 /// The whole grid of a preset, after a user has written these changes into a job file.
 fn with_changes(preset: &str, changes: &[SettingChange]) -> (RowAnswer, Value) {
     let mut text =
-        format!("lock.preset = '{preset}'\njob.work = '{}'\n", Job::default().work_under(&lock(preset)));
+        format!("lock.preset = '{preset}'\njob.work = '{}'\n", work_under(&Job::default(), &lock(preset)));
     for SettingChange { key, now, .. } in changes {
         let key = key.strip_prefix("--").map_or(format!("lock.{key}"), |option| format!("job.{option}"));
         let value = now.as_deref().unwrap();
@@ -160,7 +160,7 @@ fn usual_names_and_the_values_that_libraries_take_are_taken() {
     }
     let taken = |name: &str, job: Job| {
         let mut locks = [lock(name)];
-        assert_eq!(job.apply_to(&mut locks, &CATALOGUE.vocabulary()).unwrap(), [], "{name}");
+        assert_eq!(apply_job(&job, &mut locks, &CATALOGUE.vocabulary()).unwrap(), [], "{name}");
         locks[0].clone()
     };
     for name in ["redis", "redisson", "sql-lease", "postgresql"] {

@@ -3,9 +3,9 @@
 use crate::support::{CATALOGUE, TempProject, parse_scenario, run_plan, sample, seeds};
 use fencepost::sim::{FaultOutcome, RunResult};
 use fencepost::{StandingKind, StopFlag};
-use fencepost_advise::job::{OperationEffect, OperationResult};
-use fencepost_explore::job::{Job, JobRow, WhatIf};
+use fencepost_job::{JobRow, OperationEffect, OperationResult, WhatIf};
 use fencepost_model::{Assumption, Standing, Verdict};
+use fencepost_scenario::Job;
 use fencepost_sim::Runtime;
 
 fn file(variant: &str, faults: &str) -> String {

@@ -2,8 +2,8 @@
 
 use crate::support::{CATALOGUE, TempProject, parse_scenario};
 use fencepost::model::Span;
-use fencepost_explore::job::Job;
-use fencepost_scenario::{Adjustment, Variant};
+use fencepost_scenario::{Adjustment, Job, Variant};
+use fencepost_sweep::job::{apply_job, contradictions};
 
 fn every_lock() -> Vec<Variant> {
     let vocabulary = CATALOGUE.vocabulary();
@@ -17,7 +17,7 @@ fn every_lock() -> Vec<Variant> {
 fn every_lock_with_a_lease_takes_another_and_keeps_it_in_its_file() {
     let (vocabulary, lease) = (CATALOGUE.vocabulary(), Span::from_secs(36));
     let (job, mut locks) = (Job { lease: Some(lease), servers: Some(4), ..Job::default() }, every_lock());
-    let notes = job.apply_to(&mut locks, &vocabulary).unwrap();
+    let notes = apply_job(&job, &mut locks, &vocabulary).unwrap();
     for (index, (lock, before)) in locks.iter().zip(every_lock()).enumerate() {
         let is_named = |flag| notes.iter().any(|(whose, note)| *whose == index && note.contains(flag));
         let read = parse_scenario("lock", &format!("title = 'A lock'\n{}", lock.to_table(&vocabulary)))
@@ -30,7 +30,7 @@ fn every_lock_with_a_lease_takes_another_and_keeps_it_in_its_file() {
         }
         assert!(is_named("--servers") != (read.server_count() == 4), "{}", lock.name);
         assert_eq!(
-            [job.contradictions(&CATALOGUE, lock), job.contradictions(&CATALOGUE, &before)].concat(),
+            [contradictions(&job, &CATALOGUE, lock), contradictions(&job, &CATALOGUE, &before)].concat(),
             [""; 0],
             "{}",
             lock.name

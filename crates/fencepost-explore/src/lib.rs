@@ -10,7 +10,6 @@ mod causes;
 mod compat;
 pub mod detection;
 pub mod grid;
-pub mod job;
 mod lock_comparison;
 pub mod margin;
 pub mod necessary;

@@ -6,7 +6,7 @@ use crate::grid::words::some_of;
 use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
 use crate::setting_changes::changes_in_words;
 use fencepost_explore::grid::Outage;
-use fencepost_explore::job::Tolerated;
+use fencepost_job::Tolerated;
 use fencepost_sweep::Harm;
 use fencepost_sweep::store::{
     BreakLevel, ChangeKind, Comparison, MarginChange, MarginTrend, PropertyChange, RowChanges, StoredMargin,

@@ -4,9 +4,9 @@ use crate::formatting::distinct;
 use crate::grid::settings::without_twins;
 use crate::paint::{BAD, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
-use fencepost_explore::job::Job;
-use fencepost_scenario::Variant;
+use fencepost_scenario::{Job, Variant};
 use fencepost_sweep::Catalogue;
+use fencepost_sweep::job::contradictions;
 
 const MARGIN: &str = "         ";
 
@@ -18,12 +18,12 @@ pub fn job_remarks(catalogue: &Catalogue, job: &Job, locks: &[Variant], notes: &
     let finding = |why: String| {
         let names = locks
             .iter()
-            .filter(|lock| job.contradictions(catalogue, lock).contains(&why))
+            .filter(|lock| contradictions(job, catalogue, lock).contains(&why))
             .map(|lock| &*lock.name);
         row(BAD, "Finding", &format!("with {}, {why}", without_twins(&Vec::from_iter(names))))
     };
     let findings =
-        distinct(locks.iter().flat_map(|lock| job.contradictions(catalogue, lock))).into_iter().map(finding);
+        distinct(locks.iter().flat_map(|lock| contradictions(job, catalogue, lock))).into_iter().map(finding);
     distinct(notes).into_iter().map(|note| row(UNCLEAR, "Note", note)).chain(findings).collect()
 }
 

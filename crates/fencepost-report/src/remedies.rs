@@ -4,8 +4,8 @@ use crate::advice::{assignment, hazard_amount, headline, lock_description, noun}
 use crate::formatting::{counted, distinct, list};
 use crate::job_remarks::untested_workload;
 use crate::width::{TEXT, wrapped};
-use fencepost_advise::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
-use fencepost_advise::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
+use fencepost_job::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
+use fencepost_job::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
 use fencepost_model::{Gate, Hazard, property_name};
 use fencepost_scenario::Advice;
 use serde_json::{Value, json};

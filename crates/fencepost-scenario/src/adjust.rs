@@ -179,15 +179,22 @@ impl Variant {
 
     /// This variant with another value for one of its [`options`](Variant::options); `None` if its library refuses that.
     pub fn with_option(&self, name: &str, value: SettingValue, vocabulary: &Vocabulary) -> Option<Variant> {
+        self.with_options(&[(name, value)], vocabulary)
+    }
+
+    /// Like [`with_option`](Variant::with_option), for options that the library may accept only together.
+    pub fn with_options(&self, values: &[(&str, SettingValue)], vocabulary: &Vocabulary) -> Option<Variant> {
         let mut changed = self.clone();
         let Some(chosen) = &mut changed.preset else {
-            changed.settings.set(name, value);
+            values.iter().for_each(|(name, value)| changed.settings.set(name, value.clone()));
             return Some(changed);
         };
-        if chosen.position(name).is_none() {
-            chosen.written.push((name.to_owned(), 0..0));
+        for (name, value) in values {
+            if chosen.position(name).is_none() {
+                chosen.written.push(((*name).to_owned(), 0..0));
+            }
+            chosen.options.set(name, value.clone());
         }
-        chosen.options.set(name, value);
         (changed.descriptor, changed.settings) = converted(chosen, vocabulary)?;
         for (name, value) in self.stated_settings(vocabulary) {
             changed.settings.get(name)?;

@@ -47,6 +47,7 @@ mod faults;
 mod fixed_values;
 mod follows;
 mod gc_log;
+mod job;
 pub mod keys;
 mod limits;
 mod named_lock;
@@ -82,9 +83,8 @@ mod world;
 pub use accept::{ExpectationChange, NewExpectation, accept};
 pub use adjust::Adjustment;
 pub use advice::{
-    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, JobFile, JobLock, JobNumbers,
-    LeastTolerance, LogSource, MarginFloor, RequiredTolerance, TimeSample, is_job_file, parse_advice,
-    parse_job,
+    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, JobFile, JobLock, LeastTolerance,
+    LogSource, MarginFloor, RequiredTolerance, TimeSample, is_job_file, parse_advice, parse_job,
 };
 pub use chosen_preset::ChosenPreset;
 pub use cure::{Cure, FENCED};
@@ -95,6 +95,7 @@ pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
 pub use follows::Follows;
 pub use gc_log::{GcLog, parse_gc_log};
+pub use job::Job;
 pub use parse::parse;
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use scenario::Scenario;

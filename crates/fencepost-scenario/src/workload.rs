@@ -63,7 +63,7 @@ fn with_overrides(
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
 ) -> WorkloadPlan {
-    set(&mut workload.name, workload_name("use", section, vocabulary, errors));
+    set(&mut workload.name, workload_name("use", section, vocabulary, errors).map(str::to_owned));
     if let (Some(locks), takes) = locks(section, errors) {
         (workload.locks, workload.takes) = (locks, takes);
     }
@@ -87,11 +87,11 @@ pub(crate) fn workload_name(
     section: &Section<'_>,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
-) -> Option<String> {
+) -> Option<&'static str> {
     let word = section.word(key, errors)?;
     let spec =
         word.find(&vocabulary.workloads, |spec| spec.name, "unknown-workload", "the workloads are", errors)?;
-    Some(spec.name.to_owned())
+    Some(spec.name)
 }
 
 fn datagrams(section: &Section<'_>, errors: &mut Diagnostics) -> bool {

@@ -11,6 +11,7 @@ mod crowds;
 mod exit;
 mod guarded_run;
 mod hex;
+pub mod job;
 mod plan_monitor;
 mod refused;
 mod results;

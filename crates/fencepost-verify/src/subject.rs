@@ -2,14 +2,14 @@
 
 use crate::usual;
 use fencepost_explore::ScenarioDraft;
-use fencepost_explore::job::Job;
 use fencepost_model::property_name::{NO_LOST_UPDATE, SEEN_BY_CALLERS, is_added};
 use fencepost_model::{
     Alternative, Assumption, Claim, ClaimContext, ClientProfile, FaultKind, Features, LockKind, MachineSpec,
     Offer, Quantity, ServerReport, SettingValue, Span, Standing, WorkloadPlan,
 };
-use fencepost_scenario::{ExternalLock, Scenario, Variant, parse};
+use fencepost_scenario::{ExternalLock, Job, Scenario, Variant, parse};
 use fencepost_sim::SimSystem;
+use fencepost_sweep::job::{apply_job, contradictions};
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::selection::origin::origin_of;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
@@ -80,7 +80,7 @@ impl Subject {
             has_usual_promises: usual::applies(variant, &claims),
             job: Job::default(),
             not_taken: Vec::new(),
-            contradictions: Job::default().contradictions(catalogue, variant),
+            contradictions: contradictions(&Job::default(), catalogue, variant),
             origin: origin_of(catalogue, scenario, &variant.name),
             invariants: stated.invariants.iter().map(|it| it.name).collect(),
             file_faults: stated.file_faults,
@@ -108,13 +108,13 @@ impl Subject {
     /// Gives the locks the numbers of a job. Fails if one cannot take a value for which it has a setting, or if none can.
     pub fn for_job(catalogue: &Catalogue, mut all: Vec<Subject>, job: Job) -> Result<Vec<Subject>, Refused> {
         let mut variants = Vec::from_iter(all.iter().map(|subject| subject.variant.clone()));
-        let notes = job.apply_to(&mut variants, &catalogue.vocabulary())?;
+        let notes = apply_job(&job, &mut variants, &catalogue.vocabulary())?;
         for (subject, variant) in all.iter_mut().zip(variants) {
             if variant.settings != subject.variant.settings {
                 let scenario = named_locks::alone(catalogue, &variant)?;
                 *subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
             }
-            (subject.job, subject.contradictions) = (job, job.contradictions(catalogue, &variant));
+            (subject.job, subject.contradictions) = (job, contradictions(&job, catalogue, &variant));
         }
         notes.into_iter().for_each(|(index, note)| all[index].not_taken.push(note));
         Ok(all)

@@ -64,7 +64,6 @@ mod cli;
 mod command;
 mod compat;
 mod config;
-mod job_file;
 mod left_out;
 mod output;
 mod output_file;

@@ -16,5 +16,5 @@ pub use family::{FaultFamily, weakest};
 pub use fencepost_sweep::{Harm, Story, severity};
 pub(crate) use rows::story_plan;
 pub use rows::{GridSearchOptions, WorstRuns, search_rows};
-pub(crate) use search::RowSearch;
+pub use search::{HarmLimit, RowSearch};
 pub use table::{Column, Grid, GridLock, GridTable, LockTotal};

@@ -10,7 +10,7 @@ use fencepost_sweep::{Crash, StandingKind, catch_panic};
 use std::sync::Arc;
 
 /// The result of searching one scenario variant with the sizes that its file gives.
-pub(crate) struct RowSearch<'r, 'a> {
+pub struct RowSearch<'r, 'a> {
     target: &'r SearchTarget<'a>,
     pub search: Search<'a>,
     pub findings: SearchFindings,
@@ -20,7 +20,7 @@ pub(crate) struct RowSearch<'r, 'a> {
 }
 
 /// The answer for one harm that was done.
-pub(crate) struct HarmLimit {
+pub struct HarmLimit {
     /// `None` if the search cannot vouch for the safe size.
     pub margin: Option<StoredMargin>,
     /// The run that fails just beyond the margin, with only the faults and the clients that it needs.

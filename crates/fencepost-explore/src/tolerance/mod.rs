@@ -157,7 +157,7 @@ pub struct Search<'a> {
 
 impl<'a> Search<'a> {
     /// Searches with the faults of the target's scenario, on the caller's thread.
-    pub(crate) fn of_scenario(target: &SearchTarget<'a>, stop: &'a StopFlag) -> Self {
+    pub fn of_scenario(target: &SearchTarget<'a>, stop: &'a StopFlag) -> Self {
         let seeds = (0..target.scenario.seeds.min(SEEDS)).collect();
         Search { seeds, ..Search::new(Runner::new(target, Faults::of_scenario(target), 1, stop)) }
     }

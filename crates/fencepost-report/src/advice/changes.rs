@@ -4,9 +4,8 @@ use super::headline::noun;
 use super::{AdviceResult, Hazard, HazardResult, Headroom, words};
 use crate::formatting::{distinct, either, list};
 use crate::width::hanging;
-use fencepost_advise::advise::{
-    HeadroomLossReason, Proposal, Remedy, SuggestedChange, headroom_losses, may_idle_out,
-};
+use fencepost_job::advise::{Proposal, Remedy, SuggestedChange, may_idle_out};
+use fencepost_job::guard::{HeadroomLossReason, headroom_losses};
 use fencepost_model::{Commit, Gate, SettingValue, Span};
 use fencepost_scenario::{Advice, HoldFigures};
 use fencepost_sweep::store::quoted;

@@ -5,10 +5,8 @@ use super::words::KEEPS_LOCK;
 use super::{headline, named_rows, tolerance, words};
 use crate::ci::annotation_at;
 use crate::formatting::escape_markdown;
-use fencepost_advise::advise::{
-    AdviceResult, HazardResult, HeadroomLoss, HeadroomLossReason, MeasuredTolerance, OptionDifference,
-    amount, changes,
-};
+use fencepost_job::advise::{AdviceResult, HazardResult, MeasuredTolerance, amount};
+use fencepost_job::guard::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes};
 use fencepost_model::Hazard;
 use fencepost_scenario::{Advice, LeastTolerance};
 use std::fmt::Write;

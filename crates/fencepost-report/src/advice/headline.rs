@@ -3,7 +3,7 @@
 use super::words::{exact, hazard_amount, is_exceeded, tolerance, value};
 use super::{AdviceResult, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance};
 use crate::formatting::{counted, either, list};
-use fencepost_advise::advise::{LongWork, MissingFigure, deployment, environment_key};
+use fencepost_job::advise::{LongWork, MissingFigure, deployment, environment_key};
 use fencepost_model::{Commit, Quantity, Span, ToleratedAmount, UseCase, property_name};
 use fencepost_scenario::Advice;
 

@@ -3,7 +3,7 @@
 use super::{AdviceResult, INDENT, words};
 use crate::formatting::{decimal, thousands};
 use crate::width::hanging;
-use fencepost_advise::advise::{ExpectedLoss, HazardFrequency};
+use fencepost_job::advise::{ExpectedLoss, HazardFrequency};
 use fencepost_model::Hazard;
 use std::fmt::Write;
 

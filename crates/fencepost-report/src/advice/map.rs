@@ -1,7 +1,7 @@
 //! Formats a table that shows how a lock's tolerance changes with one or two of its options.
 
 use super::words::hazard_amount;
-use fencepost_advise::advise::{ToleranceCell, ToleranceMap};
+use fencepost_job::advise::{ToleranceCell, ToleranceMap};
 use fencepost_model::{Span, ToleratedAmount};
 use std::fmt::Write;
 
@@ -42,7 +42,7 @@ pub(super) fn describe(map: &ToleranceMap, cell: ToleranceCell) -> String {
                 Some(ToleratedAmount::Nothing) => "nothing".to_owned(),
                 Some(ToleratedAmount::Everything) => "any".to_owned(),
                 Some(ToleratedAmount::UpTo(limit)) => {
-                    hazard_amount(map.hazard, fencepost_advise::advise::amount(limit))
+                    hazard_amount(map.hazard, fencepost_job::advise::amount(limit))
                 }
             };
             if holds == Some(false) { format!("✗ {limit}") } else { limit }

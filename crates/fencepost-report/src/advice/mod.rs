@@ -11,10 +11,10 @@ mod words;
 
 use crate::formatting::counted;
 use crate::width::hanging;
-use fencepost_advise::advise::{
+use fencepost_explore::margin::Axis;
+use fencepost_job::advise::{
     AdviceResult, Agreement, HazardResult, Headroom, MeasuredTolerance, Proposal, amount,
 };
-use fencepost_explore::margin::Axis;
 use fencepost_model::{Hazard, Span, ToleratedAmount, UnusedValue, property_name};
 use fencepost_scenario::{Advice, TimeSample};
 use serde_json::{Value, json};
@@ -301,8 +301,8 @@ pub fn to_json(advice: &Advice, advised: &AdviceResult) -> Value {
         }));
     }
     // Scripts take `null` in `worst` to mean that no hazard breaks the lock.
-    let is_in_doubt = |row: &&fencepost_advise::advise::HazardResult| {
-        use fencepost_advise::advise::Headroom::{NotKnown, NotPromised};
+    let is_in_doubt = |row: &&fencepost_job::advise::HazardResult| {
+        use fencepost_job::advise::Headroom::{NotKnown, NotPromised};
         matches!(row.headroom, NotKnown(_) | NotPromised)
     };
     json!({

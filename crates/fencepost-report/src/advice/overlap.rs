@@ -2,7 +2,7 @@
 
 use super::{AdviceResult, INDENT, words};
 use crate::width::hanging;
-use fencepost_advise::advise::TwoHolders;
+use fencepost_job::advise::TwoHolders;
 use fencepost_model::Hazard;
 use fencepost_scenario::Advice;
 

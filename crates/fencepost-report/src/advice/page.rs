@@ -7,9 +7,8 @@ use super::{
 };
 use crate::page::{document, format};
 use crate::replay::{first_screen, narrative_of};
-use fencepost_advise::advise::{
-    AdviceResult, HazardResult, Headroom, HeadroomLoss, MeasuredTolerance, ToleranceMap,
-};
+use fencepost_job::advise::{AdviceResult, HazardResult, Headroom, MeasuredTolerance, ToleranceMap};
+use fencepost_job::guard::HeadroomLoss;
 use fencepost_scenario::Advice;
 use fencepost_sweep::Replayed;
 use fencepost_sweep::store::quoted;

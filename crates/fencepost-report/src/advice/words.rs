@@ -2,7 +2,7 @@
 
 use super::{Agreement, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance, Span};
 use crate::formatting::{counted, roughly};
-use fencepost_advise::advise::{MissingFigure, environment_key};
+use fencepost_job::advise::{MissingFigure, environment_key};
 
 /// Formats a fault size in the unit that `axis` uses: a duration, a drift or a count.
 pub(super) fn value(axis: Option<Axis>, value: u64) -> String {

@@ -6,9 +6,8 @@ use crate::grid::margin::{size, tolerated};
 use crate::paint::{BAD, GOOD, UNCLEAR, paint};
 use crate::setting_changes::{changes_in_words, way_back};
 use crate::width::wrapped;
-use fencepost_advise::job::ColumnLimit;
-use fencepost_advise::job::guard::{GuardResult, Loss, Notice, NoticeLevel, Place, Regression};
-use fencepost_explore::job::Tolerated;
+use fencepost_job::guard::{GuardResult, Loss, Notice, NoticeLevel, Place, Regression};
+use fencepost_job::{ColumnLimit, Tolerated};
 use fencepost_sweep::store::{SettingChange, quoted};
 use fencepost_sweep::{Exit, RowStatus};
 

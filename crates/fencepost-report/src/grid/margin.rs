@@ -2,7 +2,7 @@
 
 use crate::formatting::{decimal, in_words};
 use fencepost_explore::grid::{Cell, Column, Doubt, Outage};
-use fencepost_explore::job::Tolerated;
+use fencepost_job::Tolerated;
 use fencepost_model::{FaultImpact, FaultKind, Span};
 use fencepost_sweep::store::StoredMargin;
 

@@ -2,10 +2,10 @@
 
 use crate::ci::RunVerdict;
 use crate::stored::missing_runs;
-use fencepost_advise::job::JobAnswer;
-use fencepost_advise::job::guard::GuardResult;
 use fencepost_check::measure::Measures;
 use fencepost_explore::grid::{Grid, RunHarms};
+use fencepost_job::JobAnswer;
+use fencepost_job::guard::GuardResult;
 use fencepost_sweep::store::{
     CaseHead, Comparison, Head, LANES_FILE, MissingRuns, STORY_FILE, StoredRow, StoredRun, StoredSweep,
 };

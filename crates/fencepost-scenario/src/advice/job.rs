@@ -5,16 +5,16 @@ use super::{
     Advice, Environment, HoldFigures, LeastTolerance, TimeSample, environment, floor, key_lines, replicas,
 };
 use crate::section::{Section, in_file_order, table_of};
-use crate::{Diagnostics, Vocabulary, keys, toml_text, unused, variants, words, workload};
+use crate::{Diagnostics, Job, Vocabulary, keys, toml_text, unused, variants, words, workload};
 use fencepost_model::{Quantity, Span, UseCase};
 use std::collections::BTreeMap;
 use toml::de::DeTable;
 
 #[derive(Clone)]
 pub struct JobFile {
-    /// At least one. They do not have the `numbers` yet.
+    /// At least one. They do not have the numbers of the `job` yet.
     pub locks: Vec<JobLock>,
-    pub numbers: JobNumbers,
+    pub job: Job,
     /// The 1-based line of each key, by its dotted path.
     pub lines: BTreeMap<String, usize>,
 }
@@ -29,17 +29,6 @@ pub struct JobLock {
     pub longest_outage: Option<Span>,
 }
 
-/// The table `[job]`.
-#[derive(Clone, Copy, Debug, Default)]
-pub struct JobNumbers {
-    pub lease: Option<Span>,
-    pub work: Option<Span>,
-    pub renew: Option<Span>,
-    pub servers: Option<u64>,
-    pub latency: Option<Span>,
-    pub write_timeout: Option<Span>,
-}
-
 /// The key `floor.HARM.FAULTS`.
 #[derive(Clone, Copy, Debug)]
 pub struct MarginFloor {
@@ -52,8 +41,7 @@ pub struct MarginFloor {
 /// The keys that all locks of a file share.
 struct Shared {
     title: Option<String>,
-    use_case: Option<UseCase>,
-    obeys_deadline: bool,
+    job: Job,
     headroom: Option<Span>,
     environment: Environment,
     lines: BTreeMap<String, usize>,
@@ -97,11 +85,16 @@ pub fn parse_job(
     }
     let round_trip = numbers.latency.map(|latency| TimeSample::up_to(latency + latency));
     environment.round_trip = round_trip.into_iter().chain(environment.round_trip).max_by_key(|it| it.max);
+    let job = Job {
+        work: environment.holds.as_ref().map(|it| it.sample.max),
+        latency: environment.round_trip.as_ref().map(|it| Span(it.max.0 / 2)),
+        workload: workload::workload_name("workload", &top, vocabulary, errors),
+        obeys_deadline: top.flag("obeys-deadline", errors).unwrap_or(false),
+        ..numbers
+    };
     let shared = Shared {
         title: top.word("title", errors).map(|word| word.text.to_owned()),
-        use_case: workload::workload_name("workload", &top, vocabulary, errors)
-            .and_then(|it| UseCase::of(&it)),
-        obeys_deadline: top.flag("obeys-deadline", errors).unwrap_or(false),
+        job,
         headroom: top.span("headroom", errors),
         environment,
         lines: key_lines(text, "", document.get_ref()),
@@ -111,17 +104,18 @@ pub fn parse_job(
         return Err(diagnostics.sorted());
     }
     assert!(!locks.is_empty(), "a file without a lock has an error");
-    Ok(JobFile { locks, numbers, lines: shared.lines })
+    Ok(JobFile { locks, job, lines: shared.lines })
 }
 
-fn numbers(section: &Section<'_>, errors: &mut Diagnostics) -> JobNumbers {
-    JobNumbers {
+fn numbers(section: &Section<'_>, errors: &mut Diagnostics) -> Job {
+    Job {
         lease: section.span("lease", errors),
         work: section.span("work", errors),
         renew: section.span("renew", errors),
         servers: section.count("servers", errors),
         latency: section.span("latency", errors),
         write_timeout: section.span("write-timeout", errors),
+        ..Job::default()
     }
 }
 
@@ -171,9 +165,14 @@ fn lock(
     let mut advice = Advice {
         path: errors.path.clone(),
         title: shared.title.clone(),
-        use_case: if variant.is_semaphore() { Some(UseCase::Pool) } else { shared.use_case },
+        use_case: if variant.is_semaphore() {
+            Some(UseCase::Pool)
+        } else {
+            shared.job.workload.and_then(UseCase::of)
+        },
+        job: shared.job,
         variant,
-        obeys_deadline: shared.obeys_deadline,
+        obeys_deadline: shared.job.obeys_deadline,
         headroom: shared.headroom,
         environment: shared.environment.clone(),
         floor,

@@ -12,11 +12,11 @@ mod sample;
 
 pub use environment::{ClockFigures, Environment, FailoverFigures, HoldFigures};
 pub use floor::{LeastTolerance, RequiredTolerance};
-pub use job::{JobFile, JobLock, JobNumbers, MarginFloor, is_job_file, parse_job};
+pub use job::{JobFile, JobLock, MarginFloor, is_job_file, parse_job};
 pub use sample::{LogSource, TimeSample};
 
 use crate::preset::{bare_number, library_unit};
-use crate::{Diagnostics, Variant, Vocabulary, words};
+use crate::{Diagnostics, Job, Variant, Vocabulary, words};
 use fencepost_model::{SettingValue, Settings, Span, UseCase};
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -30,6 +30,9 @@ pub struct Advice {
     pub title: Option<String>,
     /// The work that the lock protects. This affects only the wording of the advice, not its figures.
     pub use_case: Option<UseCase>,
+    /// The table `[job]`, with the workload and with the longest work and latency of `[environment]`.
+    #[doc(hidden)]
+    pub job: Job,
     /// The lock with all its settings and its gate, named after the preset or the lock.
     pub variant: Variant,
     /// Whether owners check their deadline before they write. This is `false` unless the file says

@@ -29,7 +29,7 @@ pub const ADVICE: TableSpec = TableSpec {
             "workload",
             Word(WordKind::Workload),
             ABSENT,
-            "what the lock is for, such as `flash-sale`: the answer uses its words",
+            "what the lock is for, such as `flash-sale`; only `register` gets a recommendation",
         ),
         key(
             "obeys-deadline",

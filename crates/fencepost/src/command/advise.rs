@@ -3,7 +3,6 @@
 use super::new::schema_line;
 use super::shared_args::ExecutionArgs;
 use super::{Outcome, index, outcome};
-use crate::job_file::LoadedJob;
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{check_writable, is_stdout, save, save_and_say};
 use crate::progress::ProgressLine;
@@ -11,11 +10,13 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::{Args, ValueEnum};
-use fencepost_advise::advise::{
-    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, ToleranceMap,
-    advise as compute_advice, headroom_losses, sweep,
-};
 use fencepost_explore::{ViolationSignature, replay, shrink_found};
+use fencepost_job::advise::{
+    AdviceResult, AdviseOptions, HazardResult, MeasuredTolerance, ToleranceMap, advise as compute_advice,
+    sweep,
+};
+use fencepost_job::file::LoadedJob;
+use fencepost_job::guard::{HeadroomLoss, headroom_losses};
 use fencepost_model::Hazard;
 use fencepost_report::advice::{self as report, PageExtras};
 use fencepost_report::shrunk;
@@ -243,7 +244,7 @@ pub(super) fn read(catalogue: &Catalogue, path: &Path) -> Result<Advice, Refused
         return Err(for_compare(path, "several locks"));
     }
     let unused =
-        file.numbers.write_timeout.map(|_| "only `fencepost compare` uses `job.write-timeout`".to_owned());
+        file.job.write_timeout.map(|_| "only `fencepost compare` uses `job.write-timeout`".to_owned());
     notes.iter().chain(&unused).for_each(|note| print_stderr(&format!("note: {note}\n")));
     Ok(file.locks.remove(0).advice)
 }

@@ -4,15 +4,16 @@ use super::run::args::{RunArgs, RunFormat};
 use super::run::{GuardArgs, JobSuite, run_job};
 use super::shared_args::{ExecutionArgs, JobArgs, runtime, time_of_job};
 use super::{Outcome, index};
-use crate::job_file::is_job;
 use crate::output::print;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use clap::Args;
 use fencepost_explore::ComparedLocks;
-use fencepost_explore::job::{Job, named_variants};
+use fencepost_job::file::is_job;
+use fencepost_job::named_variants;
 use fencepost_model::Span;
 use fencepost_report::lock_comparison;
+use fencepost_scenario::Job;
 use fencepost_sweep::{Catalogue, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
 use std::path::{Path, PathBuf};
 

@@ -9,14 +9,14 @@ use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
 use fencepost_explore::ScenarioDraft;
-use fencepost_explore::job::{Job, JobRow, WORK_ALONE, job_scenarios};
 use fencepost_explore::margin::{
     Axis, MarginOptions, MarginProgress, PropertyThreshold, ThresholdPattern, margin as measure, rates,
 };
 use fencepost_explore::search::SearchTarget;
+use fencepost_job::{JobRow, WORK_ALONE, job_scenarios};
 use fencepost_model::{Span, property_name};
 use fencepost_report::margin as report;
-use fencepost_scenario::{Variant, parse};
+use fencepost_scenario::{Job, Variant, parse};
 use fencepost_sweep::selection::named_locks::variant_named;
 use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, RunRequest, Selection, StopFlag};
 use std::path::PathBuf;

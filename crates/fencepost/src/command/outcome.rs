@@ -1,10 +1,10 @@
 //! Writes the optional reports on finished runs: JUnit, GitHub annotations, and a comparison with stored
 //! results.
 
-use crate::job_file::keys::line_of_setting;
 use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save};
 use fencepost_explore::grid::Grid;
+use fencepost_job::file::keys::line_of_setting;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::markdown;
 use fencepost_report::page::LoadedRun;

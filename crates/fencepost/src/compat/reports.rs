@@ -32,7 +32,7 @@ pub mod report {
     }
 
     pub mod advice {
-        use fencepost_advise::advise::{AdviceResult, HazardResult};
+        use fencepost_job::advise::{AdviceResult, HazardResult};
         pub use fencepost_report::advice::{
             PageExtras, annotations, derivation, describe, headline, headroom, map, markdown, page, to_json,
             tolerance, verdict,
@@ -136,8 +136,8 @@ pub mod report {
     }
 
     pub mod remedies {
-        use fencepost_advise::advise::AdviceResult;
-        use fencepost_advise::remedies::Remedies;
+        use fencepost_job::advise::AdviceResult;
+        use fencepost_job::remedies::Remedies;
         pub use fencepost_report::remedies::{change, describe, markdown, to_json};
         use fencepost_scenario::Advice;
         use serde_json::Value;

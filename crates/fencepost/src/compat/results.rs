@@ -1,13 +1,15 @@
 //! The names in searches, advice and stored runs.
 
-/// See [`fencepost_advise::advise`].
+/// See [`fencepost_job::advise`].
 pub mod advise {
-    pub use fencepost_advise::advise::{
+    pub use fencepost_job::advise::{
         AdviceResult, AdviseOptions, Agreement, BaselineFigures, ExpectedLoss, HazardFrequency,
-        HazardOutcome, HazardResult, Headroom, HeadroomLoss, HeadroomLossReason, LongWork, MeasuredTolerance,
-        MissingFigure, OptionDifference, PlaceSample, Proposal, Remedy, SuggestedChange, ToleranceCell,
-        ToleranceDoubt, ToleranceMap, TwoHolders, advise, amount, changes, deployment, environment_key,
-        formula, headroom_losses, may_idle_out, sweep,
+        HazardOutcome, HazardResult, Headroom, LongWork, MeasuredTolerance, MissingFigure, PlaceSample,
+        Proposal, Remedy, SuggestedChange, ToleranceCell, ToleranceDoubt, ToleranceMap, TwoHolders, advise,
+        amount, deployment, environment_key, formula, may_idle_out, sweep,
+    };
+    pub use fencepost_job::guard::{
+        HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses,
     };
     use fencepost_scenario::Advice;
 
@@ -92,10 +94,10 @@ pub mod necessary {
     }
 }
 
-/// See [`fencepost_advise::remedies`].
+/// See [`fencepost_job::remedies`].
 pub mod remedies {
-    use fencepost_advise::advise::HazardOutcome;
-    pub use fencepost_advise::remedies::{
+    use fencepost_job::advise::HazardOutcome;
+    pub use fencepost_job::remedies::{
         CROWD, REPORTED_PROPERTIES, Remedies, RemedyChange, RemedyResult, StressRuns, WorkCost, remedies,
     };
 

@@ -5,8 +5,8 @@ use crate::formatting::{counted, distinct, in_words};
 use crate::grid::safety::{Safety, gap};
 use crate::page::ReportContext;
 use crate::page::recommendation::{LockResults, is_for_production};
-use fencepost_advise::job::{JobAnswer, RowAnswer};
 use fencepost_explore::grid::{GridLock, GridTable, Harm};
+use fencepost_job::{JobAnswer, RowAnswer};
 use fencepost_model::{Assumption, Gate, Span};
 use fencepost_scenario::Cure;
 

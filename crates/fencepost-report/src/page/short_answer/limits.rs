@@ -3,9 +3,8 @@
 use crate::formatting::{distinct, list};
 use crate::grid::margin::tolerated;
 use crate::setting_changes::changes_in_words;
-use fencepost_advise::job::{GuardedHarm, JobAnswer, RowAnswer, ShorterOutage};
 use fencepost_explore::grid::{FaultFamily, GridTable};
-use fencepost_explore::job::Tolerated;
+use fencepost_job::{GuardedHarm, JobAnswer, RowAnswer, ShorterOutage, Tolerated};
 
 const NO_HELP: &str = "no setting that was tried helps";
 

@@ -20,8 +20,8 @@ use crate::grid::short::{AT_RISK, ShortGrid};
 use crate::grid::words;
 use crate::recipe::{DataStore, OUTSIDE_CALLS, REPEATED_WORK, recipes, token_source};
 use choice::{Choice, Choices};
-use fencepost_advise::job::{JobAnswer, RowAnswer};
 use fencepost_explore::grid::{FaultFamily, GridTable};
+use fencepost_job::{JobAnswer, RowAnswer};
 use fencepost_model::Gate;
 use fencepost_scenario::Cure;
 

@@ -1,7 +1,7 @@
 //! The operations that break a lock, and the safe way to do each.
 
 use crate::formatting::{distinct, list};
-use fencepost_advise::job::{OperationEffect, OperationResult, RowAnswer};
+use fencepost_job::{OperationEffect, OperationResult, RowAnswer};
 use maud::{Markup, html};
 
 pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";

@@ -1,14 +1,13 @@
 //! The part that a job file adds to `compare`: its floors, and the comparison with an earlier run.
 
-use crate::job_file::writing::{Accept, with_floors};
-use crate::job_file::{LoadedJob, read_text};
 use crate::output::print_stderr;
 use crate::output_file::save;
 use clap::Args;
-use fencepost_advise::advise::{AdviseOptions, PlaceSample, advise, headroom_losses};
-use fencepost_advise::job::guard::{GuardResult, GuardedLock, Notice, NoticeLevel};
-use fencepost_advise::job::{JobAnswer, RowAnswer, SearchedJob};
-use fencepost_explore::job::WhatIf;
+use fencepost_job::advise::{AdviseOptions, PlaceSample, advise};
+use fencepost_job::file::{LoadedJob, read_text};
+use fencepost_job::guard::writing::{Accept, with_floors};
+use fencepost_job::guard::{GuardResult, GuardedLock, Notice, NoticeLevel, headroom_losses};
+use fencepost_job::{JobAnswer, RowAnswer, SearchedJob, WhatIf};
 use fencepost_report::advice::shortfall_in_words;
 use fencepost_scenario::Advice;
 use fencepost_sweep::store::find;

@@ -1,19 +1,22 @@
 //! The part that `compare` adds to a grid: scenarios that are stored with their results, and the short answer.
 
 use super::guard::{Guard, GuardArgs};
-use crate::job_file::writing::{Accept, new_file, with_floors};
-use crate::job_file::{self, LoadedJob};
 use crate::output::{print, terminal_width};
 use crate::output_file::save;
 use crate::progress::Progress;
 use crate::typed_command::quoted_path;
-use fencepost_advise::job::{JobAnswer, OperationEffect, SearchedJob};
 use fencepost_explore::grid::WorstRuns;
-use fencepost_explore::job::{Job, JobRow, JobScenario, WORK_ALONE, WhatIf, job_scenarios, with_cures};
+use fencepost_job::file::{self, LoadedJob};
+use fencepost_job::guard::writing::{Accept, new_file, with_floors};
+use fencepost_job::{
+    JobAnswer, JobRow, JobScenario, OperationEffect, SearchedJob, WORK_ALONE, WhatIf, job_scenarios,
+    with_cures,
+};
 use fencepost_model::FaultKind;
 use fencepost_report::page::{DataSheets, LoadedRun, short_answer, story_command};
 use fencepost_report::stored;
-use fencepost_scenario::{ExpectationChange, NewExpectation, Variant, accept, parse};
+use fencepost_scenario::{ExpectationChange, Job, NewExpectation, Variant, accept, parse};
+use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::store::{Store, StoredRow, StoredSweep};
 use fencepost_sweep::{Catalogue, Exit, Harm, NotRepeated, Refused, SelectedScenario, Selection, Summary};
 use std::collections::BTreeMap;
@@ -41,8 +44,8 @@ impl JobSuite {
     ) -> Result<JobSuite, Refused> {
         let (vocabulary, mut locks) = (catalogue.vocabulary(), named.to_vec());
         let mut notes =
-            Vec::from_iter(job.apply_to(&mut locks, &vocabulary)?.into_iter().map(|(_, note)| note));
-        notes.extend(named.iter().zip(&locks).filter_map(|(before, lock)| job.side_effects(before, lock)));
+            Vec::from_iter(apply_job(&job, &mut locks, &vocabulary)?.into_iter().map(|(_, note)| note));
+        notes.extend(named.iter().zip(&locks).filter_map(|(before, lock)| side_effects(&job, before, lock)));
         let rows = Vec::from_iter(locks.into_iter().map(|lock| JobRow { job, lock, cure_of: None }));
         Ok(JobSuite {
             source: Source::CommandLine(new_file(named, &rows, &vocabulary)),
@@ -117,7 +120,7 @@ impl JobSuite {
             Source::CommandLine(_) if what_if.stop.is_raised() => {}
             Source::CommandLine(text) => {
                 // A job file cannot state everything, such as a planted bug. Then the scenarios are the guard.
-                let path = store.dir.join(job_file::FILE);
+                let path = store.dir.join(file::FILE);
                 let job = LoadedJob::of_text(what_if.catalogue, &path, text).ok();
                 let text = job.and_then(|job| with_floors(text, &job, &answer.rows, Accept::Stronger));
                 text.map(|text| save(&path, &text)).transpose()?;
@@ -148,7 +151,7 @@ impl JobSuite {
             print(&stored::first_finding(&loaded.rows, not_repeated, summary));
         }
         let Some(folder) = folder.filter(|_| summary.exit != Exit::Stopped && !self.judges()) else { return };
-        let written = folder.join(job_file::FILE);
+        let written = folder.join(file::FILE);
         let to_guard = match &self.source {
             Source::File(guard) => {
                 format!("Floors   fencepost compare {} --accept", quoted_path(&guard.job.path))

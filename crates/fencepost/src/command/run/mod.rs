@@ -20,7 +20,7 @@ use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use args::{RunArgs, RunFormat};
-use fencepost_explore::job::WhatIf;
+use fencepost_job::WhatIf;
 use fencepost_model::UnusedValue;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::{DataSheets, LoadedRun, answer_line, job_summary};

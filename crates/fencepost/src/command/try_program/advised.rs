@@ -1,6 +1,6 @@
 //! Computes the longest harmless fault for the lock library of a program, as `fencepost advise` does.
 
-use fencepost_advise::advise::{AdviseOptions, PlaceSample, formula};
+use fencepost_job::advise::{AdviseOptions, PlaceSample, formula};
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
 use fencepost_report::program::words::time;
 use fencepost_scenario::parse_advice;

@@ -3,7 +3,7 @@
 use super::super::CreatedFiles;
 use super::super::github_runner::install_step;
 use super::BASELINE;
-use crate::job_file::{is_job, keys, read_text};
+use fencepost_job::file::{is_job, keys, read_text};
 use fencepost_scenario::keys::JOB_KEYS;
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::{RUN_FILE, quoted};

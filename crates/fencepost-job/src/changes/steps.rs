@@ -1,0 +1,139 @@
+//! Lists the changes of one setting that a user could make, the most promising first.
+
+use crate::rows::JobRow;
+use crate::scenarios::work_under;
+use fencepost_model::{SettingKind, SettingValue, Span, VERSION, WorkloadPlan};
+use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
+use fencepost_sweep::store::SettingChange;
+use std::collections::BTreeMap;
+
+/// TCP doubles its pauses, so a time-out has to grow by more than that to let another attempt through.
+const WRITE_TIMEOUT_FACTOR: u64 = 4;
+/// The value for a time that is switched off, or that is longer than [`LONG_TIME`].
+const SHORT_TIME: Span = Span::from_secs(30);
+const LONG_TIME: Span = Span::from_secs(600);
+
+pub(crate) struct Trials<'a> {
+    /// Its work is stated, so that it does not follow a changed lease.
+    row: JobRow,
+    vocabulary: &'a Vocabulary,
+}
+
+impl<'a> Trials<'a> {
+    pub fn of(row: &JobRow, vocabulary: &'a Vocabulary) -> Trials<'a> {
+        let job = Job { work: Some(work_under(&row.job, &row.lock)), ..row.job };
+        Trials { row: JobRow { job, ..row.clone() }, vocabulary }
+    }
+
+    /// The changes that may widen a margin of this size. If no size is safe, a switch is more likely to help than a time.
+    pub fn for_margin(&self, size: Span) -> Vec<JobRow> {
+        let write_timeout = Some(write_timeout(&self.row).saturating_mul(WRITE_TIMEOUT_FACTOR));
+        let patient = JobRow { job: Job { write_timeout, ..self.row.job }, ..self.row.clone() };
+        let longer_lease = self.row.lock.lease().and_then(|lease| self.with_lease(lease + lease));
+        let others = self.with_times(size, |time| vec![time + time, Span(time.0 / 2)]);
+        let times = Vec::from_iter(longer_lease.into_iter().chain([patient]).chain(others));
+        let switches = self.with_switches();
+        self.distinct(if size == Span::ZERO { [switches, times] } else { [times, switches] }.concat())
+    }
+
+    /// The changes that may shorten an outage of this length.
+    pub fn for_outage(&self, length: Span) -> Vec<JobRow> {
+        let work = work_under(&self.row.job, &self.row.lock);
+        // A lease that is not renewed has to outlast the work.
+        let least = if self.row.lock.renewal().is_some() { Span::ZERO } else { work + Span(work.0 / 4) };
+        let shorter = |lease: Span| self.with_lease(whole_seconds(Span(lease.0 / 2).max(least)).min(lease));
+        let lease =
+            self.row.lock.lease().map_or_else(|| self.with_lease(SHORT_TIME.max(work + work)), shorter);
+        let times = self.with_times(length, |time| match time {
+            Span::ZERO => vec![SHORT_TIME.max(work + work)],
+            _ if time > LONG_TIME => vec![SHORT_TIME],
+            _ => vec![Span(time.0 / 2)],
+        });
+        self.distinct(lease.into_iter().chain(times).collect())
+    }
+
+    pub fn with_lease(&self, lease: Span) -> Option<JobRow> {
+        self.with_lock(self.row.lock.adjusted(Adjustment::Lease(lease), self.vocabulary)?)
+    }
+
+    /// The options in which a changed row differs.
+    pub fn changes(&self, changed: &JobRow) -> Vec<SettingChange> {
+        let values = |row: &JobRow| {
+            let options =
+                row.lock.options().into_iter().map(|(spec, value)| (spec.name.to_owned(), value.to_string()));
+            BTreeMap::from_iter(
+                options.chain([("--write-timeout".to_owned(), write_timeout(row).to_string())]),
+            )
+        };
+        SettingChange::between(&values(&self.row), &values(changed))
+    }
+
+    /// Changes each of the lock's times. A limit is seldom far from the time that sets it, so the nearest comes first.
+    fn with_times(&self, near: Span, values: impl Fn(Span) -> Vec<Span>) -> Vec<JobRow> {
+        let mut times =
+            Vec::from_iter(self.row.lock.options().into_iter().filter_map(|(spec, value)| match value {
+                SettingValue::Span(time) => Some((spec, time)),
+                _ => None,
+            }));
+        times.sort_by_key(|(_, time)| {
+            u128::from(near.max(*time).0) * 100 / u128::from(near.min(*time).0.max(1))
+        });
+        let changes = times
+            .into_iter()
+            .flat_map(|(spec, time)| values(time).into_iter().map(move |it| (spec, it.into())));
+        let fitting = changes.filter(|(spec, value)| spec.kind.check(value).is_ok());
+        fitting.filter_map(|(spec, value)| self.with_option(spec.name, value)).collect()
+    }
+
+    /// Gives each flag and each choice of words its other values.
+    fn with_switches(&self) -> Vec<JobRow> {
+        let mut all = Vec::new();
+        for (spec, _) in self.row.lock.options().into_iter().filter(|(spec, _)| spec.name != VERSION) {
+            let values = match spec.kind {
+                SettingKind::Flag => vec![true.into(), false.into()],
+                SettingKind::Word(words) => words.iter().map(|(word, _)| (*word).into()).collect(),
+                _ => Vec::new(),
+            };
+            all.extend(values.into_iter().filter_map(|value| self.with_option(spec.name, value)));
+        }
+        all
+    }
+
+    fn with_option(&self, name: &str, value: SettingValue) -> Option<JobRow> {
+        self.with_lock(self.row.lock.with_option(name, value, self.vocabulary)?)
+    }
+
+    /// `None` if the lock needs other machines, or loses its tokens or its lease.
+    fn with_lock(&self, lock: Variant) -> Option<JobRow> {
+        let deployment = |it: &Variant| {
+            (it.descriptor.name, (it.descriptor.machines)(&it.settings).len(), it.features().tokens)
+        };
+        let keeps_lease = lock.lease().is_some() || self.row.lock.lease().is_none();
+        (keeps_lease && deployment(&lock) == deployment(&self.row.lock))
+            .then(|| JobRow { lock, ..self.row.clone() })
+    }
+
+    /// Leaves out the rows that would run like the unchanged one, or like an earlier one.
+    fn distinct(&self, rows: Vec<JobRow>) -> Vec<JobRow> {
+        let mut all: Vec<JobRow> = Vec::new();
+        for row in rows {
+            if !all
+                .iter()
+                .chain([&self.row])
+                .any(|it| it.job == row.job && it.lock.settings == row.lock.settings)
+            {
+                all.push(row);
+            }
+        }
+        all
+    }
+}
+
+fn write_timeout(row: &JobRow) -> Span {
+    row.job.write_timeout.unwrap_or(WorkloadPlan::default().resource_timeout)
+}
+
+/// Rounds up, because some libraries take no fractions.
+pub(crate) fn whole_seconds(time: Span) -> Span {
+    Span::from_secs(time.as_millis().div_ceil(1_000))
+}

@@ -1,0 +1,204 @@
+//! A job file on disk, with the values that it takes from the application's own configuration.
+//!
+//! | file | contents |
+//! | --- | --- |
+//! | `references.rs` | `{ from = FILE, key = KEY }` in the place of a value |
+//! | `config/` | one value of a YAML, TOML, JSON, properties or `.env` file |
+//! | `keys.rs` | the keys of a TOML text, with their places |
+
+#[cfg(feature = "full")]
+mod config;
+pub mod keys;
+mod references;
+
+use crate::guard::losses::Floor;
+use crate::guard::{GuardedLock, OUTAGE_FLOOR, Place};
+use crate::rows::JobRow;
+use fencepost_explore::grid::FaultFamily;
+use fencepost_model::Span;
+use fencepost_scenario::keys::JOB_TIMES;
+use fencepost_scenario::{Advice, Environment, Job, JobFile, JobLock, is_job_file, parse_job};
+use fencepost_sweep::job::{apply_job, side_effects};
+use fencepost_sweep::store::SettingChange;
+use fencepost_sweep::{Catalogue, Refused, TextFile};
+use flate2::bufread::MultiGzDecoder;
+use std::collections::BTreeMap;
+use std::fs::File;
+use std::io::{self, BufRead, BufReader, Read};
+use std::path::{Path, PathBuf};
+
+/// The usual name of a job file.
+pub const FILE: &str = "lock.toml";
+/// A floor or a measurement makes the faults larger, but not beyond this many leases, or else [`LONG_FAULT`].
+const MOST_LEASES: u64 = 100;
+const LONG_FAULT: Span = Span::from_secs(3_600);
+/// The keys that do not change the runs of `compare`.
+const ONLY_FOR_ADVISE: [&str; 4] =
+    ["workload", "headroom", "environment.clock.drift", "environment.failover"];
+
+pub struct LoadedJob {
+    pub path: PathBuf,
+    /// Its locks have the numbers of `[job]`.
+    pub file: JobFile,
+    /// Sentences about values that are not used as they stand.
+    pub notes: Vec<String>,
+    /// The text with the application's values in it.
+    text: String,
+    /// The place of each such value, by its keys in the job file.
+    pub(crate) origins: BTreeMap<Vec<String>, Place>,
+}
+
+pub fn is_job(path: &Path) -> bool {
+    path.is_file() && TextFile::ADVICE.read(path).is_ok_and(|text| is_job_file(&text))
+}
+
+pub fn read_text(path: &Path) -> Result<String, Refused> {
+    let help = "name an advice file; `fencepost new advice` writes one to start from";
+    TextFile::ADVICE.read(path).map_err(|error| Refused::unreadable(path, error, help))
+}
+
+impl LoadedJob {
+    /// The files that it names are relative to its folder.
+    pub fn read(catalogue: &Catalogue, path: &Path) -> Result<LoadedJob, Refused> {
+        LoadedJob::of_text(catalogue, path, &read_text(path)?)
+    }
+
+    pub fn of_text(catalogue: &Catalogue, path: &Path, text: &str) -> Result<LoadedJob, Refused> {
+        let vocabulary = catalogue.vocabulary();
+        let resolved = references::resolve(path, text, &vocabulary)?;
+        let log = |name: &str| {
+            let log = TextFile::LOG.read_through(&path.with_file_name("").join(name), unpacked);
+            log.map(String::into_bytes).map_err(|error| error.to_string())
+        };
+        let mut file = parse_job(&path.display().to_string(), &resolved.text, &vocabulary, &log)
+            .map_err(|errors| errors.moved_to(text, |error| resolved.relocate(error)))?;
+        let references::Resolved { text, origins, mut notes, .. } = resolved;
+        let mut locks = Vec::from_iter(file.locks.iter().map(|it| it.advice.variant.clone()));
+        let job = file.job;
+        let not_taken = apply_job(&job, &mut locks, &vocabulary);
+        notes.extend(not_taken.map_err(|refused| in_file(refused, path))?.into_iter().map(|(_, note)| note));
+        for (JobLock { advice, .. }, lock) in file.locks.iter_mut().zip(locks) {
+            let stated = advice.variant.options().into_iter().filter(|(spec, _)| states(advice, spec.name));
+            for (spec, value) in stated {
+                if lock.options().iter().any(|(same, other)| same.name == spec.name && *other != value) {
+                    let message = format!("in `{}`, `[job]` contradicts `{}`", path.display(), spec.name);
+                    return Err(Refused::bad(message, "give the value in one of the two places"));
+                }
+            }
+            notes.extend(side_effects(&job, &advice.variant, &lock));
+            advice.variant = lock;
+        }
+        Ok(LoadedJob { path: path.to_owned(), file, notes, text, origins })
+    }
+
+    fn environment(&self) -> &Environment {
+        &self.file.locks[0].advice.environment
+    }
+
+    /// One row for each lock.
+    pub fn rows(&self, catalogue: &Catalogue) -> Result<Vec<JobRow>, Refused> {
+        let Job { work, latency, servers, .. } = self.file.job;
+        if let Some(time) = work.into_iter().chain(latency).find(|time| !JOB_TIMES.contains(time)) {
+            let message =
+                format!("in `{}`, work or a latency of {time} is out of range", self.path.display());
+            return Err(Refused::bad(
+                message,
+                format!("`compare` takes {} to {}", JOB_TIMES.start(), JOB_TIMES.end()),
+            ));
+        }
+        let row = |JobLock { advice, margins, .. }: &JobLock| {
+            let implied = advice.implied.clone();
+            let lock = implied.and_then(|(option, value)| {
+                advice.variant.with_option(option, value, &catalogue.vocabulary())
+            });
+            let lock = lock.filter(|_| servers.is_none()).unwrap_or_else(|| advice.variant.clone());
+            let most = lock.lease().unwrap_or_default().saturating_mul(MOST_LEASES).max(LONG_FAULT);
+            let sizes = margins.iter().filter_map(|it| it.least).chain(self.measured().into_values());
+            let job = Job { largest_fault: sizes.max().map(|size| size.min(most)), ..advice.job };
+            JobRow { job, lock, cure_of: None }
+        };
+        Ok(self.file.locks.iter().map(row).collect())
+    }
+
+    /// The largest faults under `[environment]`.
+    pub fn measured(&self) -> BTreeMap<FaultFamily, Span> {
+        let Environment { pause, unreachable, clock, .. } = self.environment();
+        let all = [
+            (FaultFamily::Pause, pause.as_ref().map(|it| it.max)),
+            (FaultFamily::Partition, unreachable.as_ref().map(|it| it.max)),
+            (FaultFamily::Skew, clock.as_ref().and_then(|it| it.step)),
+        ];
+        all.into_iter().filter_map(|(family, size)| Some((family, size?))).collect()
+    }
+
+    /// Names the keys of the file whose figures `compare` does not use; `None` if there are none.
+    pub fn unused_note(&self) -> Option<String> {
+        let stated = ONLY_FOR_ADVISE.into_iter().filter(|key| self.file.lines.contains_key(*key));
+        let keys = Vec::from_iter(stated.map(|key| format!("`{key}`"))).join(", ");
+        (!keys.is_empty()).then(|| format!("only `fencepost advise` uses the figures of {keys}"))
+    }
+
+    pub fn guarded(&self, lock: &JobLock) -> GuardedLock {
+        let margins = lock.margins.iter();
+        let floors = margins.map(|it| {
+            (format!("floor.{}.{}", it.harm, it.faults), it.least.map_or(Floor::Safe, Floor::UpTo))
+        });
+        let floors = floors
+            .chain(lock.longest_outage.map(|most| (OUTAGE_FLOOR.to_owned(), Floor::UpTo(most))))
+            .collect();
+        let (values, other_floors, places) = Default::default();
+        let mut guarded =
+            GuardedLock { name: lock.advice.variant.name.clone(), values, floors, other_floors, places };
+        for entry in keys::entries(&self.text) {
+            let own = entry.path.strip_prefix(&lock.table[..]).unwrap_or(&entry.path);
+            let key = own.join(".");
+            let here = Place { file: self.path.display().to_string(), line: entry.line, key: key.clone() };
+            guarded.places.insert(key.clone(), self.origins.get(&entry.path).cloned().unwrap_or(here));
+            let Some(value) = entry.literal() else { continue };
+            match own[0].as_str() {
+                "format" | "title" | "variant" | "workload" | "headroom" => {}
+                "floor" if guarded.floors.contains_key(&key) => {}
+                "floor" => _ = guarded.other_floors.insert(key, value),
+                _ => _ = guarded.values.insert(key, value),
+            }
+        }
+        guarded
+    }
+
+    /// The row of one lock if a key had its old value; `None` if the file is not valid then.
+    pub fn reverted(&self, catalogue: &Catalogue, index: usize, change: &SettingChange) -> Option<JobRow> {
+        let own = Vec::from_iter(change.key.split('.').map(str::to_owned));
+        let is_of_lock = fencepost_scenario::keys::JOB_VARIANT.key(&own[0]).is_some();
+        let path = if is_of_lock { [&self.file.locks[index].table[..], &own].concat() } else { own };
+        let mut document = self.text.parse().ok()?;
+        keys::set(&mut document, &path, change.before.as_deref().map(str::parse).transpose().ok()?)?;
+        let old = LoadedJob::of_text(catalogue, &self.path, &document.to_string()).ok()?;
+        let mut row = old.rows(catalogue).ok()?.into_iter().nth(index)?;
+        row.lock.name.clone_from(&self.file.locks[index].advice.variant.name);
+        Some(row)
+    }
+}
+
+fn states(advice: &Advice, option: &str) -> bool {
+    advice.overrides(option) || advice.line_of(&format!("lock.{option}")).is_some()
+}
+
+/// Tells a refusal of the command line's options as one of the keys under `[job]`.
+fn in_file(refused: Refused, path: &Path) -> Refused {
+    match refused {
+        Refused::Bad { message, help } => {
+            Refused::bad(format!("in `{}`, {}", path.display(), message.replace("`--", "`job.")), help)
+        }
+        other => other,
+    }
+}
+
+/// Decompresses a log if it begins like a gzip file, as rotated logs do.
+fn unpacked(file: File) -> io::Result<Box<dyn Read>> {
+    let mut file = BufReader::new(file);
+    Ok(if file.fill_buf()?.starts_with(&[0x1f, 0x8b]) {
+        Box::new(MultiGzDecoder::new(file))
+    } else {
+        Box::new(file)
+    })
+}

@@ -1,0 +1,91 @@
+//! Writes a job file, and gives it today's margins as floors.
+
+use super::losses::todays_floors;
+use crate::answer::RowAnswer;
+use crate::file::{LoadedJob, keys};
+use crate::margins::limits::GuardedHarm;
+use crate::rows::JobRow;
+use crate::scenarios::work_under;
+use fencepost_model::Gate;
+use fencepost_scenario::{ADVICE_FORMAT, Job, Variant, Vocabulary};
+use toml_edit::{DocumentMut, Key};
+
+const HEAD: &str = "\
+# `fencepost compare lock.toml` fails if a margin falls below its floor. A floor of \"0s\" accepts that harm.
+# A value can come from your application: lease = { from = \"application.yml\", key = \"lock.lease\" }
+";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Accept {
+    /// Floors are added and raised.
+    Stronger,
+    /// They are lowered too.
+    Weaker,
+}
+
+/// A job file without floors. `named` are the locks of `rows` before they took the numbers of the job.
+pub fn new_file(named: &[Variant], rows: &[JobRow], vocabulary: &Vocabulary) -> String {
+    let mut job = rows[0].job;
+    if let [only] = rows {
+        job.lease = only.lock.lease();
+        job.work = Some(work_under(&job, &only.lock));
+    }
+    // A lock from a scenario file may state its lease itself, and no value may stand in two places.
+    let is_usual = |lock: &Variant| {
+        vocabulary.variant_named(&lock.name).is_some_and(|it| it.keys(vocabulary) == lock.keys(vocabulary))
+    };
+    let mut locks = Vec::from_iter(named);
+    if !named.iter().all(is_usual) {
+        locks = rows.iter().map(|row| &row.lock).collect();
+        job = Job { lease: None, renew: None, servers: None, ..job };
+    }
+    let times = [
+        ("lease", job.lease),
+        ("work", job.work),
+        ("renew", job.renew),
+        ("latency", job.latency),
+        ("write-timeout", job.write_timeout),
+    ];
+    let mut numbers = "\n[job]\n".to_owned();
+    numbers.extend(times.into_iter().filter_map(|(key, time)| Some(format!("{key} = \"{}\"\n", time?))));
+    numbers.extend(job.servers.map(|count| format!("servers = {count}\n")));
+    let table =
+        |lock: &&Variant| format!("\n[variant.{}]\n{}", Key::new(&lock.name), lines(lock, vocabulary));
+    match locks[..] {
+        [only] => format!("{HEAD}format = {ADVICE_FORMAT}\n{}{numbers}", lines(only, vocabulary)),
+        _ => {
+            format!("{HEAD}format = {ADVICE_FORMAT}\n{numbers}{}", String::from_iter(locks.iter().map(table)))
+        }
+    }
+}
+
+fn lines(lock: &Variant, vocabulary: &Vocabulary) -> String {
+    let hint = "gate = \"none\"  # after a fix: \"if-version\", \"token\" or \"same-transaction\"".to_owned();
+    let mut all = lock.keys(vocabulary);
+    if lock.gate == Gate::None && !all.iter().any(|line| line.starts_with("gate")) {
+        all.push(hint);
+    }
+    all.join("\n") + "\n"
+}
+
+/// `text` with the floors of these answers. `job` was read from it.
+pub fn with_floors(text: &str, job: &LoadedJob, answers: &[RowAnswer], accept: Accept) -> Option<String> {
+    let mut document: DocumentMut = text.parse().ok()?;
+    keys::set(&mut document, &["format".to_owned()], Some(i64::from(ADVICE_FORMAT).into()))?;
+    for (lock, answer) in job.file.locks.iter().zip(answers.iter().filter(|it| it.cure_of.is_none())) {
+        let (old, gate) = (job.guarded(lock).floors, lock.advice.variant.gate);
+        for (column, floor) in todays_floors(&answer.limits, gate) {
+            let is_wanted = match old.get(&column.key()) {
+                Some(old) => floor > *old || floor < *old && accept == Accept::Weaker,
+                // Behind a gate, a shorter lease shows only in the margins of two holders.
+                None => column.harm == GuardedHarm::Data || gate != Gate::None,
+            };
+            let path =
+                Vec::from_iter(lock.table.iter().cloned().chain(column.key().split('.').map(str::to_owned)));
+            if is_wanted && !job.origins.contains_key(&path) {
+                keys::set(&mut document, &path, Some(floor.to_string().into()))?;
+            }
+        }
+    }
+    Some(document.to_string())
+}

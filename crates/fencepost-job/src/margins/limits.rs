@@ -1,0 +1,94 @@
+//! The margins and the longest outage of one lock, by the columns of the short table.
+
+use super::what_if::Tolerated;
+use fencepost_explore::grid::{FaultFamily, GridLock, GridTable, Harm, Outage, weakest};
+use fencepost_model::Span;
+use serde::{Deserialize, Serialize};
+
+fencepost_model::named! {
+    /// A harm for which a job file can have floors.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum GuardedHarm {
+        /// damaged data
+        Data = "data",
+        /// two holders
+        TwoHolders = "two-holders",
+    }
+}
+
+impl GuardedHarm {
+    pub const fn harm(self) -> Harm {
+        match self {
+            GuardedHarm::Data => Harm::Data,
+            GuardedHarm::TwoHolders => Harm::Exclusion,
+        }
+    }
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct LockLimits {
+    pub columns: Vec<ColumnLimit>,
+    /// `None` if it was not measured.
+    pub outage: Option<Outage>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct ColumnLimit {
+    pub harm: GuardedHarm,
+    pub faults: FaultFamily,
+    pub tolerated: Tolerated,
+    /// The largest fault that was tried.
+    pub tried: Span,
+    /// The failing run, as `fencepost replay` accepts it. Empty if there is none, and so is `story`.
+    pub case: String,
+    pub story: String,
+}
+
+impl LockLimits {
+    pub(crate) fn of(table: &GridTable, lock: &GridLock) -> LockLimits {
+        let column = |harm: GuardedHarm, faults: FaultFamily| {
+            let cells = table.family(lock, faults).into_iter().map(|(_, cell)| cell);
+            let cells = Vec::from_iter(cells.filter(|cell| !cell.not_offered.contains(&harm.harm())));
+            let failure = weakest(&cells, harm.harm()).and_then(|cell| cell.failure(harm.harm()));
+            Some(ColumnLimit {
+                harm,
+                faults,
+                tolerated: Tolerated::in_cells(&cells, harm.harm()),
+                tried: cells.iter().filter_map(|cell| cell.job).map(|job| job.largest_fault).max()?,
+                case: failure.map(|it| it.case.clone()).unwrap_or_default(),
+                story: failure.map(|it| it.violation.sentence.clone()).unwrap_or_default(),
+            })
+        };
+        let mut columns = Vec::new();
+        for (harm, ..) in GuardedHarm::ALL {
+            let families = FaultFamily::ALL.iter().map(|(it, ..)| *it).filter(|it| *it != FaultFamily::None);
+            columns.extend(families.filter_map(|family| column(*harm, family)));
+        }
+        LockLimits { columns, outage: table.longest_outage(lock).and_then(|(_, cell)| cell.outage) }
+    }
+
+    pub fn of_data(&self) -> impl Iterator<Item = &ColumnLimit> {
+        self.columns.iter().filter(|it| it.harm == GuardedHarm::Data)
+    }
+
+    pub fn is_safe(&self) -> bool {
+        self.of_data().next().is_some() && self.of_data().all(|it| it.tolerated == Tolerated::All)
+    }
+}
+
+impl ColumnLimit {
+    /// The key of its floor in a job file.
+    pub fn key(&self) -> String {
+        format!("floor.{}.{}", self.harm.word(), self.faults.key())
+    }
+
+    /// The size up to which no fault does the harm; `None` if that is not known.
+    pub fn safe_size(&self) -> Option<Span> {
+        match &self.tolerated {
+            Tolerated::All => Some(self.tried),
+            Tolerated::Margin(margin) => Some(Span(margin.tolerated())),
+            Tolerated::Unknown(_) => None,
+        }
+    }
+}

@@ -1,0 +1,58 @@
+//! Runs a lock under mixed faults, as `verify` draws them. The grid has only one kind of fault at a time.
+
+use crate::margins::what_if::WhatIf;
+use fencepost_model::Span;
+use fencepost_scenario::{Adjustment, Variant, Vocabulary};
+use fencepost_sweep::selection::named_locks;
+use fencepost_verify::{Effort, SearchLimits, Subject, Verifier};
+use serde::{Deserialize, Serialize};
+use std::num::NonZero;
+
+/// A share of the default effort of `verify`.
+const EFFORT: f64 = 0.015;
+/// A longer lease is cut down to this. Faults are drawn in proportion to the lease, so it would only mean fewer runs.
+const LONGEST_LEASE: Span = Span::from_secs(15);
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct MixedFaults {
+    pub runs: u64,
+    /// The lease in these runs.
+    pub lease: Option<Span>,
+    /// The reason against the lock, as the end of a sentence; `None` if the runs gave none.
+    pub objection: Option<String>,
+    /// Whether the lock has broken one of its own promises, with or without damage.
+    pub has_bug: bool,
+}
+
+impl MixedFaults {
+    /// `None` if the runs were stopped.
+    pub fn of(WhatIf { catalogue, runtime, stop }: WhatIf<'_>, lock: &Variant) -> Option<MixedFaults> {
+        let lock = with_short_lease(lock, &catalogue.vocabulary()).unwrap_or_else(|| lock.clone());
+        let scenario = named_locks::alone(catalogue, &lock).ok()?;
+        let subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
+        let limits =
+            SearchLimits { effort: Effort::times(EFFORT).ok(), partition: None, jobs: NonZero::new(1) };
+        let tally = Verifier::new(catalogue, &subject, runtime).search(limits, &|_, _| stop.is_raised());
+        let objection = match &tally {
+            Err(message) => Some(format!("met a bug in fencepost: {message}")),
+            Ok(tally) if tally.has_damage() => Some("damaged the data".to_owned()),
+            Ok(tally) if tally.unjudged.is_some() || tally.has_diverged => {
+                Some("could not be judged".to_owned())
+            }
+            Ok(_) => None,
+        };
+        let (runs, has_bug) = tally.map_or((0, false), |it| (it.coverage.runs, it.broken_count() > 0));
+        (!stop.is_raised()).then_some(MixedFaults { runs, lease: lock.lease(), objection, has_bug })
+    }
+}
+
+fn with_short_lease(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
+    lock.lease().filter(|lease| *lease > LONGEST_LEASE)?;
+    let renewal = Span(LONGEST_LEASE.0 / 3);
+    let renewed = |lock: Variant| {
+        let adjusted =
+            (lock.renewal() > Some(renewal)).then(|| lock.adjusted(Adjustment::Renewal(renewal), vocabulary));
+        adjusted.flatten().unwrap_or(lock)
+    };
+    renewed(lock.clone()).adjusted(Adjustment::Lease(LONGEST_LEASE), vocabulary).map(renewed)
+}

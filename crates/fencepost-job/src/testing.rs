@@ -1,0 +1,16 @@
+//! Results for unit tests.
+
+use crate::margins::headroom::{Headroom, MeasuredTolerance};
+use crate::views::advise::HazardResult;
+use fencepost_model::Hazard;
+
+/// A minimal result of `advise` for one hazard, without a formula and without an amount from the user.
+pub(crate) fn row(hazard: Hazard, measured: MeasuredTolerance, headroom: Headroom) -> HazardResult {
+    HazardResult {
+        searched: measured,
+        measured,
+        headroom,
+        placements: 1,
+        ..HazardResult::untried(hazard, None)
+    }
+}
