@@ -6,6 +6,7 @@ use crate::margins::what_if::{Tolerated, WhatIf};
 use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
 use crate::rows::JobRow;
+use crate::scenarios::faults::JobScenario;
 use crate::trials::widening::{ShorterOutage, Widener, Widening};
 use fencepost_explore::grid::{FaultFamily, GridLock, GridTable, WorstRuns};
 use fencepost_model::Span;
@@ -159,7 +160,8 @@ impl SearchedJob<'_> {
             if cell.rules_out(harm.harm()) && least != Tolerated::All {
                 return Some(least);
             }
-            let tolerated = self.what_if.tolerated(changed, &column.scenario.id, harm.harm());
+            let tolerated =
+                self.what_if.tolerated(changed, JobScenario::of(&column.scenario.id)?, harm.harm());
             is_good(&tolerated).then(|| least.least(tolerated))
         })
     }

@@ -24,6 +24,7 @@ pub use margins::what_if::{Tolerated, WhatIf};
 pub use mixed::MixedFaults;
 pub use operations::{OperationEffect, OperationResult};
 pub use rows::{JobRow, named_variants, with_cures};
-pub use scenarios::{JobScenario, WORK_ALONE, job_scenarios, work_under};
+pub use scenarios::faults::JobScenario;
+pub use scenarios::times::work_under;
 pub use trials::widening::{ShorterOutage, Widening};
 pub use views::{advise, remedies};

@@ -2,7 +2,7 @@
 
 use crate::margins::what_if::WhatIf;
 use crate::rows::JobRow;
-use crate::scenarios::operations::{JobOperation, OPERATIONS, Procedure};
+use crate::scenarios::operations::{JobOperation, Operator, Procedure};
 use fencepost_model::property_name::{EXCLUSIVE_GRANT, PROGRESS, WELL_BEHAVED};
 use fencepost_model::{Gate, Plan, Span, Verdict};
 use fencepost_scenario::{Variant, parse};
@@ -47,26 +47,30 @@ pub struct OperationResult {
 impl OperationResult {
     /// The operations that apply to this lock. Empty if the runs were stopped.
     pub fn of_all(what_if: WhatIf<'_>, row: &JobRow) -> Vec<OperationResult> {
-        let all =
-            OPERATIONS.iter().filter_map(|operation| OperationResult::of(what_if, row, operation)).collect();
+        let operator = Operator::of(row);
+        let all = operator
+            .operations()
+            .iter()
+            .filter_map(|it| OperationResult::of(what_if, &operator, it))
+            .collect();
         if what_if.stop.is_raised() { Vec::new() } else { all }
     }
 
-    fn of(what_if: WhatIf<'_>, row: &JobRow, operation: &JobOperation) -> Option<OperationResult> {
-        let text_of = |procedure: &Procedure| procedure.scenario(row, &what_if.catalogue.vocabulary());
+    fn of(what_if: WhatIf<'_>, operator: &Operator<'_>, operation: &JobOperation) -> Option<OperationResult> {
+        let text_of = |procedure: &Procedure| operator.scenario(procedure, &what_if.catalogue.vocabulary());
         let scenario = text_of(&operation.careless);
         let (effect, seed) = worst_run(what_if, operation.id, &scenario, OperationEffect::Damage)?;
         let is_safe = |careful: &&Procedure| {
             let worst = worst_run(what_if, operation.id, &text_of(careful), OperationEffect::Unclear);
             worst.is_some_and(|(effect, _)| effect == OperationEffect::NoHarm)
         };
-        let careful = if effect < OperationEffect::Unclear { operation.careful } else { &[] };
+        let careful = if effect < OperationEffect::Unclear { &operation.careful[..] } else { &[] };
         Some(OperationResult {
             id: operation.id.to_owned(),
-            name: operation.careless.words(row),
+            name: operation.careless.words.clone(),
             effect,
             seed,
-            safe_way: careful.iter().find(is_safe).map(|it| it.words(row)),
+            safe_way: careful.iter().find(is_safe).map(|it| it.words.clone()),
             scenario,
         })
     }

@@ -1,7 +1,7 @@
 //! Lists the changes of one setting that a user could make, the most promising first.
 
 use crate::rows::JobRow;
-use crate::scenarios::work_under;
+use crate::scenarios::times::{whole_seconds, work_under};
 use fencepost_model::{SettingKind, SettingValue, Span, VERSION, WorkloadPlan};
 use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
 use fencepost_sweep::store::SettingChange;
@@ -131,9 +131,4 @@ impl<'a> Trials<'a> {
 
 fn write_timeout(row: &JobRow) -> Span {
     row.job.write_timeout.unwrap_or(WorkloadPlan::default().resource_timeout)
-}
-
-/// Rounds up, because some libraries take no fractions.
-pub(crate) fn whole_seconds(time: Span) -> Span {
-    Span::from_secs(time.as_millis().div_ceil(1_000))
 }

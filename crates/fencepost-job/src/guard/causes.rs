@@ -3,9 +3,10 @@
 use super::losses::Loss;
 use super::{GuardedLock, Regression, Revert};
 use crate::answer::SearchedJob;
-use crate::changes::steps::{Trials, whole_seconds};
+use crate::changes::steps::Trials;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
+use crate::scenarios::times::whole_seconds;
 use fencepost_model::Span;
 use fencepost_sweep::store::SettingChange;
 

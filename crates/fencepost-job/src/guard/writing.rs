@@ -5,7 +5,7 @@ use crate::answer::RowAnswer;
 use crate::file::{LoadedJob, keys};
 use crate::margins::limits::GuardedHarm;
 use crate::rows::JobRow;
-use crate::scenarios::work_under;
+use crate::scenarios::times::work_under;
 use fencepost_model::Gate;
 use fencepost_scenario::{ADVICE_FORMAT, Job, Variant, Vocabulary};
 use toml_edit::{DocumentMut, Key};

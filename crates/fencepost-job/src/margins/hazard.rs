@@ -2,6 +2,7 @@
 //! file.
 
 use crate::missing::{has_replicas, lease_of};
+use crate::scenarios::baseline::DEFAULT_DRIFT_PPM;
 use fencepost_explore::margin::Axis;
 use fencepost_model::{Gate, Hazard, property_name};
 use fencepost_scenario::{Environment, Variant};
@@ -52,9 +53,6 @@ pub(crate) fn user_amount(hazard: Hazard, environment: &Environment, variant: &V
         Hazard::LostReply | Hazard::Death => None,
     }
 }
-
-/// The default clock drift, in parts per million. A healthy clock drifts by less than a tenth of this.
-pub(crate) const DEFAULT_DRIFT_PPM: u64 = 1_000;
 
 /// The key under `[environment]` that states the amount of a hazard, if there is one.
 pub const fn environment_key(hazard: Hazard) -> Option<&'static str> {

@@ -124,8 +124,9 @@ impl<'a> Study<'a> {
         stop: &'a StopFlag,
     ) -> Result<Study<'a>, Refused> {
         let advice = advice.clone();
+        let vocabulary = catalogue.vocabulary();
         let written =
-            |advice: &Advice| parse("advice", "advice.toml", &calm.text(advice), &catalogue.vocabulary());
+            |advice: &Advice| parse("advice", "advice.toml", &calm.text(advice, &vocabulary), &vocabulary);
         let scenario = written(&advice)?;
         let alone = on_one_member(&advice).map(|advice| written(&advice)).transpose()?;
         let (is_deployed, failover) = (false, None);

@@ -1,7 +1,7 @@
 //! Searches single scenarios of a job with a changed lock, to see what the change does.
 
 use crate::rows::JobRow;
-use crate::scenarios::{WORK_ALONE, job_scenarios};
+use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::{Cell, Doubt, Harm, Outage, RowSearch};
 use fencepost_explore::search::SearchTarget;
 use fencepost_explore::tolerance::Search;
@@ -70,8 +70,8 @@ pub struct WhatIf<'a> {
 }
 
 impl WhatIf<'_> {
-    /// Searches the scenario with this id as the grid does.
-    pub fn tolerated(&self, row: &JobRow, scenario: &str, harm: Harm) -> Tolerated {
+    /// Searches one cell of the table, and nothing else.
+    pub fn tolerated(&self, row: &JobRow, scenario: JobScenario, harm: Harm) -> Tolerated {
         let found = self.search(row, scenario, |mut search| match search.limit(harm, []) {
             Some(limit) => limit.margin.map_or_else(Tolerated::unmeasured, Tolerated::Margin),
             None if search.findings.has_fatal_run() => Tolerated::unmeasured(),
@@ -80,8 +80,8 @@ impl WhatIf<'_> {
         found.unwrap_or_else(Tolerated::unmeasured)
     }
 
-    /// The longest outage in the scenario with this id; `None` if the search is unclear.
-    pub fn outage(&self, row: &JobRow, scenario: &str) -> Option<Outage> {
+    /// The longest outage in this scenario; `None` if the search is unclear.
+    pub fn outage(&self, row: &JobRow, scenario: JobScenario) -> Option<Outage> {
         self.search(row, scenario, |search| {
             let is_stuck = search.findings.breaks.iter().any(|found| found.property == PROGRESS);
             let (length, _) = search.longest_outage.filter(|_| search.doubt.is_none())?;
@@ -99,7 +99,7 @@ impl WhatIf<'_> {
 
     /// Whether the random runs without a fault have one holder at a time, and do not get stuck.
     pub fn works(&self, row: &JobRow) -> bool {
-        let Some(scenario) = self.scenario(row, WORK_ALONE) else { return false };
+        let Some(scenario) = self.scenario(row, JobScenario::Work) else { return false };
         let is_sound = |run: RunResult| {
             let mut broken = run.judgement.properties.iter().filter(|it| it.verdict.is_violated());
             broken.all(|it| !is_safety(it.property) && it.property != PROGRESS)
@@ -110,17 +110,21 @@ impl WhatIf<'_> {
     }
 
     /// `None` if the lock does not use its settings as given.
-    fn scenario(&self, row: &JobRow, id: &str) -> Option<Scenario> {
+    fn scenario(&self, row: &JobRow, scenario: JobScenario) -> Option<Scenario> {
         let vocabulary = self.catalogue.vocabulary();
-        let file =
-            job_scenarios(std::slice::from_ref(row), &vocabulary).into_iter().find(|it| it.id == id)?;
-        let scenario = parse(id, id, &file.text, &vocabulary).ok()?;
+        let text = scenario.text(std::slice::from_ref(row), &vocabulary);
+        let scenario = parse(scenario.word(), scenario.word(), &text, &vocabulary).ok()?;
         scenario.variants[0].unused.iter().all(|it| !it.matters).then_some(scenario)
     }
 
-    /// `None` if there is no such scenario, or the search was stopped.
-    fn search<T>(&self, row: &JobRow, id: &str, read: impl FnOnce(RowSearch<'_, '_>) -> T) -> Option<T> {
-        let scenario = self.scenario(row, id)?;
+    /// `None` if the lock does not use its settings as given, or the search was stopped.
+    fn search<T>(
+        &self,
+        row: &JobRow,
+        scenario: JobScenario,
+        read: impl FnOnce(RowSearch<'_, '_>) -> T,
+    ) -> Option<T> {
+        let scenario = self.scenario(row, scenario)?;
         let target = SearchTarget::new(self.catalogue, &scenario, &row.lock.name, self.runtime).ok()?;
         let result = read(RowSearch::run(&target, Search::of_scenario(&target, self.stop)));
         (!self.stop.is_raised()).then_some(result)

@@ -1,10 +1,10 @@
 //! The fault-free run into which hazards are injected: two clients with the user's lock and timings.
+//! A crowd of such clients shows what a change costs.
 
-use crate::margins::hazard::DEFAULT_DRIFT_PPM;
+use super::writer::{FaultTable, ScenarioWriter, Schedule, at, every, range, time};
 use crate::missing::{lease_can_end_mid_work, lease_of, span_of};
-use fencepost_model::{SettingValue, Span};
-use fencepost_scenario::{Advice, TimeSample};
-use std::fmt::Write;
+use fencepost_model::{SettingValue, Site, Span};
+use fencepost_scenario::{Advice, Job, TimeSample, Variant, Vocabulary};
 
 /// The timings of the fault-free run. Defaults replace those that the advice file leaves out.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -22,6 +22,18 @@ const ROUND_TRIP: Span = Span::from_millis(5);
 
 /// The longest simulated work for a lock without a lease.
 const LONGEST_WORK: Span = Span::from_secs(60);
+
+/// The number of times that each client takes the lock and does its work.
+const JOBS_PER_CLIENT: u32 = 10;
+
+/// The number of stress runs, each with many faults.
+const STRESS_RUNS: u64 = 200;
+
+/// The longest simulated work in a crowd. Longer work would only add more polling by waiters.
+const LONGEST_CROWD_WORK: Span = Span::from_secs(2);
+
+/// The default clock drift, in parts per million. A healthy clock drifts by less than a tenth of this.
+pub(crate) const DEFAULT_DRIFT_PPM: u64 = 1_000;
 
 impl BaselineFigures {
     /// Reads the timings from the advice file, with defaults for missing ones.
@@ -76,50 +88,76 @@ impl BaselineFigures {
     }
 
     /// Writes the fault-free run as a scenario file.
-    pub(crate) fn text(&self, advice: &Advice) -> String {
+    pub(crate) fn text(&self, advice: &Advice, vocabulary: &Vocabulary) -> String {
         let work = self.work(advice);
         let lease = blocked_for(advice).unwrap_or(Span::from_secs(1));
         // Allow time for the first election: nobody gets the lock before it, and it may outlast a lease.
         let election = span_of(&advice.variant, "election-timeout").unwrap_or_default();
         let length = (work + lease + election).saturating_mul(3);
         let title = advice.title.as_deref().unwrap_or("A lock with settings of its own");
-        let mut text = format!(
-            "title = {}\nabout = \"The calm run of {}: every fault of the advice is put into it.\"\nseeds = 1\nlength = \"{length}\"\n",
-            toml::Value::String(title.to_owned()),
-            advice.variant.name,
-        );
-        let _ = write!(text, "\n[clients]\ncount = 2\n\n[network]\nlatency = {}\n", self.latency(advice));
+        let mut workload =
+            keys! { "hold": time(work), "think": "0s", "per-owner": 1, "patience": time(length) };
+        if advice.variant.is_semaphore() {
+            workload.extend(keys! { "use": "pool" });
+        }
+        let job = Job { clients: Some(2), write_timeout: Some(length), ..job_of(advice) };
+        let mut file = ScenarioWriter::new(title, 1, &job, Schedule { length, workload, faults: Vec::new() });
         if advice.variant.settings.get("persistence").is_some() {
             // The round trips of the advice file include the time in which Redis syncs.
-            text += "\n[disk]\nsync = \"100us\"\n";
+            file.set_in("disk", keys! { "sync": "100us" });
         }
-        let _ = write!(
-            text,
-            "\n[workload]\nhold = \"{work}\"\nthink = \"0s\"\nper-owner = 1\npatience = \"{length}\"\nresource-timeout = \"{length}\"\nobeys-deadline = {}\n",
-            advice.obeys_deadline
-        );
-        if advice.variant.is_semaphore() {
-            text += "use = \"pool\"\n";
-        }
-        text + &lock(advice)
+        self.finish(file, advice, vocabulary)
     }
 
-    /// The one-way latency, half a round trip, as a TOML value for a scenario file.
-    pub(crate) fn latency(&self, advice: &Advice) -> String {
-        let half = |span: Span| Span(span.0 / 2);
-        match &advice.environment.round_trip {
-            Some(TimeSample { points, .. }) if points.len() > 1 => {
-                let points: Vec<String> =
-                    points.iter().map(|(name, span)| format!("{name} = \"{}\"", half(*span))).collect();
-                format!("{{ {} }}", points.join(", "))
-            }
-            _ => format!(
-                "{{ min = \"{}\", max = \"{}\" }}",
-                half(half(self.round_trip)),
-                half(self.round_trip)
-            ),
+    /// Writes a scenario in which clients compete all the time, are paused, and have an unreliable way to the data.
+    pub(crate) fn crowd_text(&self, advice: &Advice, clients: u32, vocabulary: &Vocabulary) -> String {
+        let hold = self.work(advice).clamp(Span::from_millis(10), LONGEST_CROWD_WORK);
+        // Make the run long enough for all clients to finish their work, one after the other.
+        let turns = u64::from(2 * clients * JOBS_PER_CLIENT) + 10;
+        let (shortest, length) = (Span(hold.0 / 10), hold.saturating_mul(turns));
+        let longest = advice.environment.pause.as_ref().map_or(hold, |pause| pause.max.max(hold));
+        let pauses = range(shortest, longest.min(Span(length.0 / 2)));
+        let mut faults =
+            vec![every(range(shortest, hold), "pause", keys! { "who": "client", "hold": pauses })];
+        let mut workload = keys! {
+            "hold": range(shortest, hold),
+            "think": range(Span::ZERO, hold),
+            "per-owner": i64::from(JOBS_PER_CLIENT),
+            "patience": time(length),
+        };
+        // A transaction needs a reliable stream.
+        if !advice.variant.commit.is_transaction() {
+            workload.extend(keys! { "transport": "datagram" });
+            faults.extend(packet_faults(&advice.variant, shortest, length));
         }
+        let write_timeout = Some(self.round_trip.saturating_mul(4).max(Span::from_millis(50)));
+        let job = Job { clients: Some(clients), write_timeout, ..job_of(advice) };
+        let file = ScenarioWriter::new("A crowd", STRESS_RUNS, &job, Schedule { length, workload, faults });
+        self.finish(file, advice, vocabulary)
     }
+
+    /// Adds the measured network and the lock. A message takes half a round trip.
+    fn finish(&self, mut file: ScenarioWriter, advice: &Advice, vocabulary: &Vocabulary) -> String {
+        let half = |span: Span| Span(span.0 / 2);
+        let latency = match &advice.environment.round_trip {
+            Some(TimeSample { points, .. }) if points.len() > 1 => {
+                points.iter().map(|(name, span)| (*name, time(half(*span)))).collect()
+            }
+            _ => range(half(half(self.round_trip)), half(self.round_trip)),
+        };
+        file.set_in("network", keys! { "latency": latency });
+        let mut lock = Variant { preset: None, ..advice.variant.clone() };
+        if lock.is_semaphore() {
+            lock.settings.set("permits", SettingValue::Number(1));
+        }
+        file.add_lock(&lock, None, vocabulary);
+        file.into_text()
+    }
+}
+
+/// A remedy may have changed the public field `obeys_deadline` since the file was read.
+fn job_of(advice: &Advice) -> Job {
+    Job { obeys_deadline: advice.obeys_deadline, ..advice.job }
 }
 
 /// The time that an unresponsive holder blocks others: the lease, plus the `lock-delay` setting if the lock
@@ -129,21 +167,16 @@ fn blocked_for(advice: &Advice) -> Option<Span> {
     Some(lease_of(&advice.variant).unwrap_or_default() + delay).filter(|time| *time > Span::ZERO)
 }
 
-/// Writes the lock of the advice file as a variant of a scenario file.
-pub(crate) fn lock(advice: &Advice) -> String {
-    let variant = &advice.variant;
-    let mut text = format!("\n[variant.{}]\nlock = \"{}\"\n", variant.name, variant.descriptor.name);
-    let _ = writeln!(text, "gate = \"{}\"\ncommit = \"{}\"", variant.gate.word(), variant.commit.word());
-    let mut settings = variant.settings.clone();
-    if variant.is_semaphore() {
-        settings.set("permits", SettingValue::Number(1));
-    }
-    if let Some(gate) = variant.provider {
-        let _ = writeln!(text, "provider = \"{}\"", gate.word());
-    }
-    let _ = writeln!(text, "\n[variant.{}.settings]", variant.name);
-    for (name, value) in settings.iter() {
-        let _ = writeln!(text, "{name} = {}", value.to_toml());
-    }
-    text
+/// Loses, duplicates and reorders the messages of the resource and the provider.
+fn packet_faults(lock: &Variant, delay: Span, length: Span) -> Vec<FaultTable> {
+    let at_site = |site: Site| {
+        let who = site.name();
+        [
+            at("0s", "loss", keys! { "who": who, "rate": "5%", "hold": time(length) }),
+            at("0s", "duplicate", keys! { "who": who, "rate": "10%", "hold": time(length) }),
+            at("0s", "reorder", keys! { "who": who, "by": time(delay), "hold": time(length) }),
+        ]
+    };
+    let sites = [Site::Resource].into_iter().chain(lock.provider.map(|_| Site::Provider));
+    sites.flat_map(at_site).collect()
 }

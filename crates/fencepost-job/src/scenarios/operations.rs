@@ -1,258 +1,264 @@
 //! The operations that `compare` tries on each lock, and the procedures that may make them safe.
 
-use super::{Times, network};
+use super::times::{Times, whole_seconds};
+use super::writer::{FaultTable, ScenarioWriter, Schedule, at, count, on, range, time};
 use crate::rows::JobRow;
 use fencepost_model::Span;
-use fencepost_scenario::{SCENARIO_FORMAT, Vocabulary};
+use fencepost_scenario::{Job, Vocabulary};
+use toml_edit::{Array, InlineTable};
 
-/// The faults of a scenario. They strike just after [a grant](Procedure::GRANT) (`NOW`), or a second later (`THEN`).
+/// Each is aimed at a holder, so few runs are needed.
+const SEEDS: u64 = 8;
+const LEAST_WORK: Span = Span::from_secs(5);
+/// A client that has just started has no connection, and knows nothing of the holder. It joins every procedure that
+/// leaves the clients alone.
+const NEWCOMER: &str = "c4";
+
+#[derive(Clone)]
 pub struct Procedure {
-    /// `WAIT` stands for the time in which every holder stops.
-    words: &'static str,
-    faults: &'static [&'static str],
+    pub words: String,
+    faults: Vec<FaultTable>,
+    /// The number of times that the operator waits until every holder has stopped.
+    waits: u64,
 }
 
 pub struct JobOperation {
     pub id: &'static str,
     pub careless: Procedure,
     /// The cheapest first.
-    pub careful: &'static [Procedure],
+    pub careful: Vec<Procedure>,
 }
 
-const fn way(words: &'static str, faults: &'static [&'static str]) -> Procedure {
-    Procedure { words, faults }
+/// Writes the procedures for one lock.
+pub struct Operator<'a> {
+    row: &'a JobRow,
+    times: Times,
+    work: Span,
+    /// A time in which both the lease and the simulated work of any holder end.
+    wait: Span,
+    /// The same for the job's whole work.
+    advised_wait: Span,
+    voters: Vec<String>,
+    quorum: usize,
 }
-
-/// Each is aimed at a holder, so few runs are needed.
-const SEEDS: u64 = 8;
-const LEAST_WORK: Span = Span::from_secs(5);
-
-/// One client begins alone, so that the lock is free in the backups of some runs, and taken in those of others.
-const BACKUP: &str = "at = '0s'\nkill = { who = ['c2', 'c3'] }\n\n\
-                      [[fault]]\non = { event = 'released', after = '70ms' }\nbackup = {}\n\n\
-                      [[fault]]\non = { event = 'released', after = '70ms' }\nrolling-restart = { who = ['c2', 'c3'], gap = '0s' }";
-const STOP_CLIENTS: &str = "NOW\nkill = { who = 'clients', restart-after = '20s' }";
-/// A client that has just started has no connection, and knows nothing of the holder. It joins every procedure that
-/// leaves the clients alone.
-const NEWCOMER: &str = "THEN\nrolling-restart = { who = 'c4', restart-after = '0s', gap = '0s' }";
-const NO_NEWCOMER_YET: &str = "at = '0s'\nkill = { who = 'c4' }";
-/// Leaves the holder of a lock that counts votes with a bare majority.
-const MISSED_VOTES: &str = "on = { event = 'released', nth = 2 }\nrefuse-writes = { who = MINORITY, hold = { min = '200ms', max = '1s' }, full = true }";
-/// Keeps the rest of that majority from telling the first server what it has forgotten.
-const NO_REPAIR: &str = "NOW\npause = { who = WITNESSES, hold = 'LONGER' }";
-const REPLACE: Procedure =
-    way("remove the member, and add it as a new one", &["NOW\nreplace-member = { who = 'leader' }"]);
-const RESTORE_RAISED: Procedure = way(
-    "restore with raised tokens, and wait WAIT",
-    &[BACKUP, "NOW\nrestore = { raise-tokens = true, restart-after = 'WAIT' }"],
-);
-const RESTORE_UNUSED: Procedure = way(
-    "stop all clients, and restore with raised tokens",
-    &[BACKUP, STOP_CLIENTS, "NOW\nrestore = { raise-tokens = true }"],
-);
-const RESTART_ALL: Procedure =
-    way("stop all clients first", &[STOP_CLIENTS, "THEN\nwipe = { who = 'stores', restart-after = '1s' }"]);
-const DELETE_UNUSED: Procedure =
-    way("stop all clients, and delete only the lock", &[STOP_CLIENTS, "THEN\ndelete-lock = {}"]);
-const LET_EXPIRE: Procedure =
-    way("stop the holder, and let its lock expire", &["NOW\nkill = { who = 'holder' }"]);
-
-pub const OPERATIONS: [JobOperation; 12] = [
-    JobOperation {
-        id: "rolling-restart",
-        careless: way(
-            "rolling restart",
-            &[MISSED_VOTES, "NOW\nrolling-restart = { who = 'stores', restart-after = '100ms', gap = '2s' }"],
-        ),
-        careful: &[
-            way(
-                "keep each server down for WAIT",
-                &[
-                    MISSED_VOTES,
-                    "NOW\nrolling-restart = { who = 'stores', restart-after = 'WAIT', gap = '2s' }",
-                ],
-            ),
-            RESTORE_RAISED,
-        ],
-    },
-    JobOperation {
-        id: "failover",
-        careless: way("planned failover", &["NOW\nfailover = {}"]),
-        careful: &[
-            way(
-                "pause writes until the old primary is demoted",
-                &["NOW\nfailover = { pause-writes = '20s', demote = true }"],
-            ),
-            way("stop all clients first", &[STOP_CLIENTS, "THEN\nfailover = {}"]),
-        ],
-    },
-    JobOperation {
-        id: "empty-disk",
-        careless: way(
-            "one empty disk",
-            &[MISSED_VOTES, NO_REPAIR, "NOW\nwipe = { who = 'server-1', restart-after = '100ms' }"],
-        ),
-        careful: &[
-            REPLACE,
-            way(
-                "wait WAIT before it rejoins",
-                &[MISSED_VOTES, NO_REPAIR, "NOW\nwipe = { who = 'server-1', restart-after = 'WAIT' }"],
-            ),
-            RESTART_ALL,
-            RESTORE_RAISED,
-        ],
-    },
-    JobOperation {
-        id: "empty-disks",
-        careless: way("all disks empty", &["NOW\nwipe = { who = 'stores', restart-after = '100ms' }"]),
-        careful: &[
-            way("wait WAIT before the start", &["NOW\nwipe = { who = 'stores', restart-after = 'WAIT' }"]),
-            RESTART_ALL,
-            RESTORE_RAISED,
-            RESTORE_UNUSED,
-        ],
-    },
-    JobOperation {
-        id: "restore",
-        careless: way("restored backup", &[BACKUP, "NOW\nrestore = {}"]),
-        careful: &[
-            way("wait WAIT before the start", &[BACKUP, "NOW\nrestore = { restart-after = 'WAIT' }"]),
-            RESTORE_RAISED,
-            way(
-                "stop all clients, restore, and delete the lock",
-                &[BACKUP, STOP_CLIENTS, "NOW\nrestore = {}", "THEN\ndelete-lock = {}"],
-            ),
-            RESTORE_UNUSED,
-        ],
-    },
-    JobOperation {
-        id: "replace-member",
-        careless: Procedure { words: "replaced member", ..REPLACE },
-        careful: &[],
-    },
-    JobOperation {
-        id: "new-cluster",
-        careless: way(
-            "second cluster",
-            &["at = '0s'\ndeploy = { who = 'c1', servers = [LAST] }", "NOW\nnew-cluster = { who = LAST }"],
-        ),
-        careful: &[REPLACE],
-    },
-    JobOperation {
-        id: "refuse-writes",
-        careless: way("refused writes", &["NOW\nrefuse-writes = { hold = { min = '1s', max = 'WAIT' } }"]),
-        careful: &[way("stop all clients first", &[STOP_CLIENTS, "THEN\nrefuse-writes = { hold = 'WAIT' }"])],
-    },
-    JobOperation {
-        id: "delete-lock",
-        careless: way("deleted lock", &["NOW\ndelete-lock = {}"]),
-        careful: &[DELETE_UNUSED, LET_EXPIRE],
-    },
-    JobOperation {
-        id: "flush",
-        careless: way("flushed store", &["NOW\nflush = {}"]),
-        careful: &[DELETE_UNUSED, LET_EXPIRE],
-    },
-    JobOperation {
-        id: "rename",
-        careless: way("renamed lock", &["NOW\ndeploy = { who = 'c4', lock-name = 'renamed' }"]),
-        careful: &[
-            way(
-                "stop all old clients before a new one starts",
-                &["NOW\ndeploy = { who = 'clients', lock-name = 'renamed', restart-after = '2s' }"],
-            ),
-            way("keep the name", &["NOW\ndeploy = { who = 'c4' }"]),
-        ],
-    },
-    JobOperation {
-        id: "shared-identity",
-        careless: way(
-            "shared identity",
-            &["at = '0s'\ndeploy = { who = 'clients', identity = 'localhost' }"],
-        ),
-        careful: &[way("give each holder a random id", &[])],
-    },
-];
 
 impl Procedure {
     /// The grant, counted from 1, after which the operator acts.
     pub const GRANT: usize = 3;
 
-    pub fn words(&self, row: &JobRow) -> String {
-        self.words.replace("WAIT", &wait(row).to_string())
+    fn after(self, preparation: impl IntoIterator<Item = FaultTable>) -> Procedure {
+        Procedure { faults: preparation.into_iter().chain(self.faults).collect(), ..self }
     }
 
-    /// The text of a scenario file in which this lock does the job, while an operator follows the procedure.
-    pub fn scenario(&self, row: &JobRow, vocabulary: &Vocabulary) -> String {
-        let JobRow { job, lock, .. } = row;
-        let Times { work, start, election, .. } = times(row);
-        let waits = match self.faults.iter().find(|fault| fault.contains("WAIT")) {
-            Some(fault) if fault.contains("rolling-restart") => lock.server_count(),
-            other => other.is_some().into(),
-        };
+    fn with_waits(self, waits: u64) -> Procedure {
+        Procedure { waits, ..self }
+    }
+}
+
+fn way(words: impl Into<String>, fault: FaultTable) -> Procedure {
+    Procedure { words: words.into(), faults: vec![fault], waits: 0 }
+}
+
+fn operation(id: &'static str, careless: Procedure, careful: &[&Procedure]) -> JobOperation {
+    JobOperation { id, careless, careful: careful.iter().copied().cloned().collect() }
+}
+
+fn after_grant(delay: &str) -> InlineTable {
+    keys! { "event": "acquired", "nth": count(Procedure::GRANT as u64), "after": delay }
+}
+
+fn now(kind: &'static str, keys: InlineTable) -> FaultTable {
+    on(after_grant("30ms"), kind, keys)
+}
+
+fn then(kind: &'static str, keys: InlineTable) -> FaultTable {
+    on(after_grant("1s"), kind, keys)
+}
+
+fn stop_clients() -> FaultTable {
+    now("kill", keys! { "who": "clients", "restart-after": "20s" })
+}
+
+fn without_clients(kind: &'static str, keys: InlineTable) -> Procedure {
+    way("stop all clients first", then(kind, keys)).after([stop_clients()])
+}
+
+fn replace_member(words: &str) -> Procedure {
+    way(words, now("replace-member", keys! { "who": "leader" }))
+}
+
+/// One client begins alone, so that the lock is free in the backups of some runs, and taken in those of others.
+fn backup() -> [FaultTable; 3] {
+    let others = || Array::from_iter(["c2", "c3"]);
+    let released = || keys! { "event": "released", "after": "70ms" };
+    [
+        at("0s", "kill", keys! { "who": others() }),
+        on(released(), "backup", keys! {}),
+        on(released(), "rolling-restart", keys! { "who": others(), "gap": "0s" }),
+    ]
+}
+
+impl<'a> Operator<'a> {
+    pub fn of(row: &'a JobRow) -> Operator<'a> {
+        let times = Times::of(&row.job, &row.lock);
+        // Short work is stretched. It would be over before a rival comes in most runs, although not in all.
+        // Real servers can also elect a leader sooner than their models do.
+        let work = times.struck_work.max(LEAST_WORK.min(Span(times.lease.0 / 2)) + times.election);
+        let wait_for = |work: Span| whole_seconds(times.lease.max(work + times.start));
+        let machines = (row.lock.descriptor.machines)(&row.lock.settings);
+        Operator {
+            row,
+            times,
+            work,
+            wait: wait_for(work),
+            advised_wait: wait_for(work.max(times.work)),
+            voters: machines
+                .iter()
+                .filter(|it| it.role == machines[0].role)
+                .map(|it| it.name.clone())
+                .collect(),
+            quorum: (row.lock.descriptor.quorum)(&row.lock.settings),
+        }
+    }
+
+    pub fn operations(&self) -> Vec<JobOperation> {
+        let replace = replace_member("remove the member, and add it as a new one");
+        let mut all = vec![self.rolling_restart(), failover()];
+        all.extend(self.losses_of_data(&replace));
+        all.push(operation("replace-member", replace_member("replaced member"), &[]));
+        all.extend([self.new_cluster(&replace), self.refused_writes()]);
+        all.extend(deletions());
+        all.extend(deployments());
+        all
+    }
+
+    /// The text of a scenario file in which the lock does the job, while an operator follows the procedure.
+    pub fn scenario(&self, procedure: &Procedure, vocabulary: &Vocabulary) -> String {
+        let Operator { row, work, wait, times: Times { start, election, .. }, .. } = *self;
+        let mut targets = procedure.faults.iter().filter_map(|fault| fault.keys.get("who")?.as_str());
+        let touches_clients = targets.any(|who| who == "clients" || who == NEWCOMER);
+        let mut faults = procedure.faults.clone();
+        faults.push(at("0s", "kill", keys! { "who": NEWCOMER }));
+        if !touches_clients {
+            faults
+                .push(then("rolling-restart", keys! { "who": NEWCOMER, "restart-after": "0s", "gap": "0s" }));
+        }
         // Rivals begin again several times during the work, however seldom the lock polls.
-        let patience = Span(work.0 / 4).max(start).max(Span(wait(row).0 / 30));
-        let length = (start + work).saturating_mul(5)
-            + election
-            + wait(row).saturating_mul(waits)
-            + Span::from_secs(20);
-        let mut text = format!(
-            "format = {SCENARIO_FORMAT}\ntitle = {:?}\nseeds = {SEEDS}\nlength = \"{length}\"\n\n[clients]\ncount = 4\n\n\
-             [workload]\nhold = \"{work}\"\npatience = \"{patience}\"\nskip-idle = true\nobeys-deadline = {}\n",
-            self.words(row),
-            job.obeys_deadline,
-        );
-        text.extend(job.write_timeout.map(|time| format!("resource-timeout = \"{time}\"\n")));
-        text += &network(&job);
-        text += &lock.to_table(vocabulary);
-        text.extend(self.faults_of(row).iter().map(|fault| format!("\n[[fault]]\n{fault}\n")));
-        text
+        let patience = Span(work.0 / 4).max(start).max(Span(wait.0 / 30));
+        let workload = keys! { "hold": time(work), "patience": time(patience), "skip-idle": true };
+        let tenures = (start + work).saturating_mul(5);
+        let length = tenures + election + wait.saturating_mul(procedure.waits) + Span::from_secs(20);
+        let job = Job { clients: Some(4), ..row.job };
+        let mut file =
+            ScenarioWriter::new(&procedure.words, SEEDS, &job, Schedule { length, workload, faults });
+        file.add_lock(&row.lock, None, vocabulary);
+        file.into_text()
     }
 
-    fn faults_of(&self, row: &JobRow) -> Vec<String> {
-        let (descriptor, settings) = (row.lock.descriptor, &row.lock.settings);
-        let (machines, quorum) = ((descriptor.machines)(settings), (descriptor.quorum)(settings));
-        let voters = Vec::from_iter(
-            machines.iter().filter(|it| it.role == machines[0].role).map(|it| it.name.as_str()),
+    /// Leaves the holder with a bare majority; `None` unless the lock counts votes.
+    fn missed_votes(&self) -> Option<FaultTable> {
+        let minority = self.voters.get(self.quorum..).filter(|it| self.quorum > 1 && !it.is_empty())?;
+        let hold = range(Span::from_millis(200), Span::from_secs(1));
+        let refusal = keys! { "who": Array::from_iter(minority), "hold": hold, "full": true };
+        Some(on(keys! { "event": "released", "nth": 2 }, "refuse-writes", refusal))
+    }
+
+    /// Also keeps the rest of that majority from telling the first server what it has forgotten.
+    fn missed_votes_without_repair(&self) -> Vec<FaultTable> {
+        let Some(missed_votes) = self.missed_votes() else { return Vec::new() };
+        let witnesses = Array::from_iter(&self.voters[1..self.quorum]);
+        let hold = self.wait + self.times.start.saturating_mul(2);
+        vec![missed_votes, now("pause", keys! { "who": witnesses, "hold": time(hold) })]
+    }
+
+    fn restore_raised(&self) -> Procedure {
+        let words = format!("restore with raised tokens, and wait {}", self.advised_wait);
+        let restore = now("restore", keys! { "raise-tokens": true, "restart-after": time(self.wait) });
+        way(words, restore).after(backup()).with_waits(1)
+    }
+
+    fn rolling_restart(&self) -> JobOperation {
+        let restart = |words: &str, down: Span| {
+            let keys = keys! { "who": "stores", "restart-after": time(down), "gap": "2s" };
+            way(words, now("rolling-restart", keys)).after(self.missed_votes())
+        };
+        let quick = restart("rolling restart", Span::from_millis(100));
+        let slow = restart(&format!("keep each server down for {}", self.advised_wait), self.wait);
+        let slow = slow.with_waits(self.row.lock.server_count());
+        operation("rolling-restart", quick, &[&slow, &self.restore_raised()])
+    }
+
+    fn losses_of_data(&self, replace: &Procedure) -> [JobOperation; 3] {
+        let wipe = |who: &str, down: Span| now("wipe", keys! { "who": who, "restart-after": time(down) });
+        let brief = Span::from_millis(100);
+        let late_start =
+            |fault| way(format!("wait {} before the start", self.advised_wait), fault).with_waits(1);
+        let restart_all = without_clients("wipe", keys! { "who": "stores", "restart-after": "1s" });
+        let raised = self.restore_raised();
+        let raise = now("restore", keys! { "raise-tokens": true });
+        let unused = way("stop all clients, and restore with raised tokens", raise);
+        let unused = unused.after([stop_clients()]).after(backup());
+
+        let wipe_one =
+            |words: &str, down| way(words, wipe("server-1", down)).after(self.missed_votes_without_repair());
+        let rejoin =
+            wipe_one(&format!("wait {} before it rejoins", self.advised_wait), self.wait).with_waits(1);
+        let one = operation(
+            "empty-disk",
+            wipe_one("one empty disk", brief),
+            &[replace, &rejoin, &restart_all, &raised],
         );
-        let minority = voters.get(quorum..).filter(|_| quorum > 1).unwrap_or_default();
-        let Times { start, .. } = times(row);
-        let after_grant = |time: &str| {
-            format!("on = {{ event = 'acquired', nth = {}, after = '{time}' }}", Procedure::GRANT)
-        };
-        let values = [
-            ("NOW", after_grant("30ms")),
-            ("THEN", after_grant("1s")),
-            ("WAIT", wait(row).to_string()),
-            ("LONGER", (wait(row) + start + start).to_string()),
-            ("WITNESSES", format!("{:?}", voters.get(1..quorum).unwrap_or_default())),
-            ("MINORITY", format!("{minority:?}")),
-            ("LAST", format!("{:?}", voters.last().copied().unwrap_or_default())),
-        ];
-        let filled = |fault: &&str| {
-            values.iter().fold((*fault).to_owned(), |text, (name, value)| text.replace(name, value))
-        };
-        let faults = self
-            .faults
-            .iter()
-            .filter(|fault| ![MISSED_VOTES, NO_REPAIR].contains(fault) || !minority.is_empty());
-        let touches_clients =
-            self.faults.iter().any(|fault| fault.contains("'clients'") || fault.contains("'c4'"));
-        let faults = faults.chain([&NO_NEWCOMER_YET]).chain((!touches_clients).then_some(&NEWCOMER));
-        faults.map(filled).map(|fault| fault.replace('\'', "\"")).collect()
+
+        let careful = [&late_start(wipe("stores", self.wait)), &restart_all, &raised, &unused];
+        let all = operation("empty-disks", way("all disks empty", wipe("stores", brief)), &careful);
+
+        let careless = way("restored backup", now("restore", keys! {})).after(backup());
+        let late = late_start(now("restore", keys! { "restart-after": time(self.wait) })).after(backup());
+        let deleted = way("stop all clients, restore, and delete the lock", then("delete-lock", keys! {}));
+        let deleted = deleted.after([stop_clients(), now("restore", keys! {})]).after(backup());
+        [one, all, operation("restore", careless, &[&late, &raised, &deleted, &unused])]
+    }
+
+    fn new_cluster(&self, replace: &Procedure) -> JobOperation {
+        let last = self.voters.last().map_or("", String::as_str);
+        let deploy = at("0s", "deploy", keys! { "who": "c1", "servers": Array::from_iter([last]) });
+        let careless = way("second cluster", now("new-cluster", keys! { "who": last })).after([deploy]);
+        operation("new-cluster", careless, &[replace])
+    }
+
+    fn refused_writes(&self) -> JobOperation {
+        let refusal = now("refuse-writes", keys! { "hold": range(Span::from_secs(1), self.wait) });
+        let careful = without_clients("refuse-writes", keys! { "hold": time(self.wait) }).with_waits(1);
+        operation("refuse-writes", way("refused writes", refusal).with_waits(1), &[&careful])
     }
 }
 
-/// A time in which both the lease and the work of any holder end, in whole seconds.
-fn wait(row: &JobRow) -> Span {
-    let Times { lease, work, start, .. } = times(row);
-    Span::from_secs(lease.max(work + start).as_millis().div_ceil(1_000))
+fn failover() -> JobOperation {
+    let paused = now("failover", keys! { "pause-writes": "20s", "demote": true });
+    let paused = way("pause writes until the old primary is demoted", paused);
+    let careless = way("planned failover", now("failover", keys! {}));
+    operation("failover", careless, &[&paused, &without_clients("failover", keys! {})])
 }
 
-/// Short work is stretched. It would be over before a rival comes in most runs, although not in all.
-/// Real servers can also elect a leader sooner than their models do.
-fn times(row: &JobRow) -> Times {
-    let mut times = Times::of(&row.job, &row.lock);
-    times.work = times.work.max(LEAST_WORK.min(Span(times.lease.0 / 2)) + times.election);
-    times
+fn deletions() -> [JobOperation; 2] {
+    let unused = way("stop all clients, and delete only the lock", then("delete-lock", keys! {}));
+    let expired = way("stop the holder, and let its lock expire", now("kill", keys! { "who": "holder" }));
+    let careful = [&unused.after([stop_clients()]), &expired];
+    [
+        operation("delete-lock", way("deleted lock", now("delete-lock", keys! {})), &careful),
+        operation("flush", way("flushed store", now("flush", keys! {})), &careful),
+    ]
+}
+
+fn deployments() -> [JobOperation; 2] {
+    let renamed = way("renamed lock", now("deploy", keys! { "who": NEWCOMER, "lock-name": "renamed" }));
+    let together = now("deploy", keys! { "who": "clients", "lock-name": "renamed", "restart-after": "2s" });
+    let together = way("stop all old clients before a new one starts", together);
+    let kept = way("keep the name", now("deploy", keys! { "who": NEWCOMER }));
+    let shared = at("0s", "deploy", keys! { "who": "clients", "identity": "localhost" });
+    let random = Procedure { words: "give each holder a random id".to_owned(), faults: Vec::new(), waits: 0 };
+    [
+        operation("rename", renamed, &[&together, &kept]),
+        operation("shared-identity", way("shared identity", shared), &[&random]),
+    ]
 }

@@ -8,7 +8,7 @@ use crate::changes::steps::Trials;
 use crate::margins::limits::GuardedHarm;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
-use crate::scenarios::HOLDER_PAUSES;
+use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::{FaultFamily, Harm, Outage, weakest};
 use fencepost_model::{EndOfRun, Fault, Plan, Span};
 use fencepost_sim::RunResult;
@@ -93,8 +93,11 @@ impl Widener<'_> {
         let vocabulary = self.job.what_if.catalogue.vocabulary();
         let trials = Trials::of(self.row, &vocabulary);
         let found = self.first_that_helps(trials.for_outage(*length), plan, is_shorter, |changed| {
-            let outage =
-                self.job.what_if.outage(changed, scenario).filter(|it| *it < Outage::Lasts(wanted))?;
+            let outage = self
+                .job
+                .what_if
+                .outage(changed, JobScenario::of(scenario)?)
+                .filter(|it| *it < Outage::Lasts(wanted))?;
             let (changes, narrowed) = (trials.changes(changed), self.narrowed_by(changed));
             Some(ShorterOutage { scenario: scenario.clone(), changes, outage, narrowed })
         });
@@ -126,8 +129,9 @@ impl Widener<'_> {
     /// A lock that gives up a dead holder sooner may give up a paused one sooner too.
     fn narrowed_by(&self, changed: &JobRow) -> Option<Tolerated> {
         let cells = self.job.table.family(self.job.in_grid(self.row), FaultFamily::Pause);
-        let (_, cell) = cells.into_iter().find(|(column, _)| column.scenario.id == HOLDER_PAUSES)?;
-        let now = self.job.what_if.tolerated(changed, HOLDER_PAUSES, Harm::Data);
+        let (_, cell) =
+            cells.into_iter().find(|(column, _)| column.scenario.id == JobScenario::HolderPauses.word())?;
+        let now = self.job.what_if.tolerated(changed, JobScenario::HolderPauses, Harm::Data);
         now.is_below(&Tolerated::in_cells(&[cell], Harm::Data), Span::LONGEST).then_some(now)
     }
 }

@@ -4,7 +4,7 @@ use super::finding::{CiFinding, findings, of_whole_run, weakened, worse};
 use super::review;
 use crate::comparison::NOTHING_IN_COMMON;
 use crate::formatting::distinct;
-use fencepost_job::WORK_ALONE;
+use fencepost_job::JobScenario;
 use fencepost_job::guard::GuardResult;
 use fencepost_sweep::store::{Comparison, RowChanges, StoredRow};
 use fencepost_sweep::{Exit, NotRepeated, RowStatus, RunEvent, Summary};
@@ -78,7 +78,7 @@ impl<'a> RunVerdict<'a> {
         let is_reviewed = |finding: &CiFinding| {
             // Work that fails without a fault has lost every margin of its job.
             let has_no_margin = |review: &CiFinding| {
-                finding.scenario == WORK_ALONE
+                finding.scenario == JobScenario::Work.word()
                     && review.scenario.is_empty()
                     && (&review.variant, review.status) == (&finding.variant, finding.status)
             };

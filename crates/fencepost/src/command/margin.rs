@@ -13,7 +13,7 @@ use fencepost_explore::margin::{
     Axis, MarginOptions, MarginProgress, PropertyThreshold, ThresholdPattern, margin as measure, rates,
 };
 use fencepost_explore::search::SearchTarget;
-use fencepost_job::{JobRow, WORK_ALONE, job_scenarios};
+use fencepost_job::{JobRow, JobScenario};
 use fencepost_model::{Span, property_name};
 use fencepost_report::margin as report;
 use fencepost_scenario::{Job, Variant, parse};
@@ -93,9 +93,8 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
 /// The lock with the work that `compare` gives it by default.
 fn ordinary_work(catalogue: &Catalogue, lock: Variant) -> Result<Selection, Refused> {
     let (vocabulary, name, lease) = (catalogue.vocabulary(), lock.name.clone(), lock.lease());
-    let all = job_scenarios(&[JobRow { job: Job::default(), lock, cure_of: None }], &vocabulary);
-    let file = all.iter().find(|it| it.id == WORK_ALONE).expect("every job has this scenario");
-    let scenario = parse(file.id, &name, &file.text, &vocabulary)?;
+    let text = JobScenario::Work.text(&[JobRow { job: Job::default(), lock, cure_of: None }], &vocabulary);
+    let scenario = parse(JobScenario::Work.word(), &name, &text, &vocabulary)?;
     let lease = lease.map_or("no lease".to_owned(), |it| format!("a lease of {it}"));
     let work = scenario.plan(&name, 0).workload.hold.max();
     print_stderr(&format!(

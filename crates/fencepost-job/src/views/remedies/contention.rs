@@ -2,12 +2,12 @@
 //! faults.
 
 use crate::margins::hazard::REPORTED_PROPERTIES;
-use crate::scenarios::baseline::{BaselineFigures, lock};
+use crate::scenarios::baseline::BaselineFigures;
 use crate::views::advise::AdviseOptions;
 use fencepost_explore::search::SearchTarget;
 use fencepost_explore::tolerance::{PlaceSample, broken_in};
-use fencepost_model::{Access, ClientEvent, EventKind, ProcessRole, ResourceEvent, Roster, Site, Span};
-use fencepost_scenario::{Advice, Scenario, Variant, parse};
+use fencepost_model::{Access, ClientEvent, EventKind, ProcessRole, ResourceEvent, Roster};
+use fencepost_scenario::{Advice, Scenario, parse};
 use fencepost_sweep::{Catalogue, Refused, StopFlag};
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -15,17 +15,8 @@ use std::sync::Arc;
 /// The number of clients that compete.
 pub const CROWD: u32 = 4;
 
-/// The number of times that each client takes the lock and does its work.
-const JOBS_PER_CLIENT: u32 = 10;
-
 /// The number of fault-free runs from which the cost is measured.
 const COST_RUNS: u64 = 3;
-
-/// The number of stress runs, each with many faults.
-const STRESS_RUNS: u64 = 200;
-
-/// The longest simulated work. Longer work would only add more polling by waiters.
-const LONGEST_WORK: Span = Span::from_secs(2);
 
 /// The cost of using a lock when nothing goes wrong: messages, disk syncs and wasted jobs, summed over
 /// several runs.
@@ -65,7 +56,7 @@ impl<'a> Contention<'a> {
         count: u32,
         options: AdviseOptions,
     ) -> Result<Contention<'a>, Refused> {
-        let text = text(advice, calm, count);
+        let text = calm.crowd_text(advice, count, &catalogue.vocabulary());
         let scenario = parse("crowd", "crowd.toml", &text, &catalogue.vocabulary())?;
         Ok(Contention { catalogue, scenario, variant: advice.variant.name.clone(), options })
     }
@@ -100,7 +91,7 @@ impl<'a> Contention<'a> {
     pub fn stress_runs(&self, stop: &StopFlag) -> Result<StressRuns, String> {
         let target = self.target()?;
         let mut found = StressRuns { plans: 0, broken: BTreeSet::new() };
-        for seed in (0..STRESS_RUNS).take_while(|_| !stop.is_raised()) {
+        for seed in (0..self.scenario.seeds).take_while(|_| !stop.is_raised()) {
             let plan = Arc::new(target.plan(seed));
             let broken = broken_in(&target, &plan, &target.run(&plan, false)?).into_keys();
             found.broken.extend(broken.filter(|property| REPORTED_PROPERTIES.contains(property)));
@@ -123,48 +114,4 @@ fn is_done(kind: &EventKind) -> bool {
         return false;
     };
     matches!(access, Access::Write { .. } | Access::Commit { .. })
-}
-
-/// Returns the transport to the resource and the provider, and scenario TOML that loses, duplicates and
-/// reorders their messages. Transactions need a reliable stream, so they get no such faults.
-fn packet_faults(variant: &Variant, shortest: Span, length: Span) -> (&'static str, String) {
-    if variant.commit.is_transaction() {
-        return ("stream", String::new());
-    }
-    let at = |site: Site| {
-        let who = site.name();
-        format!(
-            "\n[[fault]]\nat = \"0s\"\nloss = {{ who = \"{who}\", rate = \"5%\", hold = \"{length}\" }}\n\n\
-             [[fault]]\nat = \"0s\"\nduplicate = {{ who = \"{who}\", rate = \"10%\", hold = \"{length}\" }}\n\n\
-             [[fault]]\nat = \"0s\"\nreorder = {{ who = \"{who}\", by = \"{shortest}\", hold = \"{length}\" }}\n"
-        )
-    };
-    let outside = variant.provider.map(|_| at(Site::Provider)).unwrap_or_default();
-    ("datagram", at(Site::Resource) + &outside)
-}
-
-fn text(advice: &Advice, calm: &BaselineFigures, count: u32) -> String {
-    let hold = calm.work(advice).clamp(Span::from_millis(10), LONGEST_WORK);
-    // Make the run long enough for all clients to finish their work, one after the other.
-    let turns = u64::from(2 * count * JOBS_PER_CLIENT) + 10;
-    let (shortest, length) = (Span(hold.0 / 10), hold.saturating_mul(turns));
-    let longest = advice.environment.pause.as_ref().map_or(hold, |pause| pause.max.max(hold));
-    let pause = longest.min(Span(length.0 / 2));
-    let timeout = (calm.round_trip.saturating_mul(4)).max(Span::from_millis(50));
-    let (transport, packet_faults) = packet_faults(&advice.variant, shortest, length);
-    format!(
-        "title = \"A crowd\"\n\
-         about = \"Clients contend; they stop, and what they send to the resource is lost, doubled and late.\"\n\
-         seeds = {STRESS_RUNS}\nlength = \"{length}\"\n\n\
-         [clients]\ncount = {count}\n\n[network]\nlatency = {latency}\n\n\
-         [workload]\nhold = {{ min = \"{shortest}\", max = \"{hold}\" }}\nthink = {{ min = \"0s\", max = \"{hold}\" }}\n\
-         per-owner = {JOBS_PER_CLIENT}\npatience = \"{length}\"\nresource-timeout = \"{timeout}\"\nobeys-deadline = {obeys}\n\
-         transport = \"{transport}\"\n{lock}\n\
-         [[fault]]\nevery = {{ min = \"{shortest}\", max = \"{hold}\" }}\n\
-         pause = {{ who = \"client\", hold = {{ min = \"{shortest}\", max = \"{pause}\" }} }}\n\
-         {packet_faults}",
-        latency = calm.latency(advice),
-        obeys = advice.obeys_deadline,
-        lock = lock(advice),
-    )
 }

@@ -8,10 +8,7 @@ use crate::typed_command::quoted_path;
 use fencepost_explore::grid::WorstRuns;
 use fencepost_job::file::{self, LoadedJob};
 use fencepost_job::guard::writing::{Accept, new_file, with_floors};
-use fencepost_job::{
-    JobAnswer, JobRow, JobScenario, OperationEffect, SearchedJob, WORK_ALONE, WhatIf, job_scenarios,
-    with_cures,
-};
+use fencepost_job::{JobAnswer, JobRow, JobScenario, OperationEffect, SearchedJob, WhatIf, with_cures};
 use fencepost_model::FaultKind;
 use fencepost_report::page::{DataSheets, LoadedRun, short_answer, story_command};
 use fencepost_report::stored;
@@ -76,9 +73,9 @@ impl JobSuite {
     /// Faults may do any harm outside the claims, but the work alone may not.
     pub(super) fn selection(&self, catalogue: &Catalogue, folder: &Path) -> Result<Selection, Refused> {
         let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
-        for JobScenario { id, text } in &job_scenarios(&self.rows, &vocabulary) {
+        for (kind, id, _) in JobScenario::ALL {
             let called = folder.join(format!("{id}.toml")).display().to_string();
-            let scenario = parse(id, &called, text, &vocabulary)?;
+            let scenario = parse(id, &called, &kind.text(&self.rows, &vocabulary), &vocabulary)?;
             let lacks_target =
                 |kind: &FaultKind| scenario.variants[0].unused.iter().any(|it| it.key == kind.word());
             if scenario.fault_kinds().iter().any(lacks_target) {
@@ -91,7 +88,8 @@ impl JobSuite {
             });
         }
         selection.expect_nothing(catalogue);
-        let calm = selection.scenarios.iter_mut().filter(|chosen| chosen.scenario.id == WORK_ALONE);
+        let calm =
+            selection.scenarios.iter_mut().filter(|chosen| chosen.scenario.id == JobScenario::Work.word());
         for allowed in calm.flat_map(|chosen| chosen.scenario.expect.may_break.values_mut()) {
             allowed.retain(|property| Harm::of_property(property) > Harm::Exclusion);
         }

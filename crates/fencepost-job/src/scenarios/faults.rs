@@ -1,0 +1,134 @@
+//! The faults of the suite `four-locks`, as scenario files for one job.
+
+use super::times::{LEAST_FAULT, LONG_LEASE, Times, percent};
+use super::writer::{FaultTable, ScenarioWriter, Schedule, at, count, every, on, range, time};
+use crate::rows::JobRow;
+use fencepost_model::{Budget, Span, WorkloadPlan};
+use fencepost_scenario::Vocabulary;
+use toml_edit::Array;
+
+/// The search does most of the work. The random runs check it, and give the charts.
+const SEEDS: u64 = 3;
+/// The steps that a run may take for each millisecond of its length.
+const STEPS_PER_MILLISECOND: u64 = 4;
+
+fencepost_model::named! {
+    /// A scenario of a job. Its word is the name of its file, and its meaning is its title.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum JobScenario {
+        /// The work, without a fault
+        Work = "job-work",
+        /// The holder dies
+        HolderDies = "job-crash-holder",
+        /// The holder is cut off, also from the data
+        HolderCutOff = "job-partition",
+        /// The holder pauses (GC)
+        HolderPauses = "job-pause",
+        /// A client loses the servers
+        ServersLost = "job-renewal",
+        /// Clients' clocks are skewed
+        ClientsSkewed = "job-skew-clients",
+        /// A server crashes
+        ServerCrashes = "job-crash",
+        /// Replication lags
+        Lag = "job-lag",
+        /// The leader pauses
+        LeaderPauses = "job-pause-leader",
+        /// A server's clock jumps
+        ClockJumps = "job-skew-server",
+        /// Split brain
+        Split = "job-split",
+        /// Short work, without a fault
+        Cost = "job-cost",
+    }
+}
+
+impl JobScenario {
+    /// The file in which these locks are compared. It expects that nothing breaks.
+    pub fn text(self, rows: &[JobRow], vocabulary: &Vocabulary) -> String {
+        let all = Vec::from_iter(rows.iter().map(|row| Times::of(&row.job, &row.lock)));
+        // Reports take the cost of a lock from the calm scenario with the most runs.
+        let seeds = SEEDS + u64::from(self == JobScenario::Cost);
+        let mut file = ScenarioWriter::new(self.meaning(), seeds, &rows[0].job, self.schedule(all[0]));
+        let longest = all.iter().map(|times| self.schedule(*times).length).max().unwrap_or_default();
+        let steps = longest.as_millis().saturating_mul(STEPS_PER_MILLISECOND);
+        if steps > Budget::default().steps {
+            file.set_in("budget", keys! { "steps": count(steps) });
+        }
+        for (row, &times) in rows.iter().zip(&all) {
+            let mut own = self.schedule(times);
+            if self.skips_idle(all[0]) && !self.skips_idle(times) {
+                let patience = WorkloadPlan::default().patience;
+                own.workload.extend(keys! { "patience": time(patience), "skip-idle": false });
+            }
+            file.add_lock(&row.lock, (times != all[0]).then_some(own), vocabulary);
+        }
+        file.into_text()
+    }
+
+    fn skips_idle(self, times: Times) -> bool {
+        self != JobScenario::Cost && times.lease.max(times.work) > LONG_LEASE
+    }
+
+    fn schedule(self, times: Times) -> Schedule {
+        let Times { lease, start, election, .. } = times;
+        let work = if self == JobScenario::Work { times.work } else { times.struck_work };
+        let pace = lease.max(Span::from_secs(2));
+        let two_tenures = (start + work).saturating_mul(2);
+        let length = match self {
+            JobScenario::Cost => start.saturating_mul(3) + election,
+            JobScenario::Work => two_tenures,
+            JobScenario::ServerCrashes => two_tenures.max(percent(pace, 200) + LEAST_FAULT + work),
+            _ => two_tenures + pace,
+        };
+        let mut workload = match self {
+            JobScenario::Cost => keys! { "hold": "1ms", "think": range(Span::ZERO, Span::from_millis(10)) },
+            JobScenario::Work => keys! { "hold": range(work, work) },
+            _ => keys! { "hold": range(percent(work, 15), work) },
+        };
+        if self.skips_idle(times) {
+            workload.extend(keys! { "patience": time(percent(lease.max(work), 50)), "skip-idle": true });
+        }
+        Schedule { length, workload, faults: self.faults(times, pace) }
+    }
+
+    fn faults(self, times: Times, pace: Span) -> Vec<FaultTable> {
+        use JobScenario::*;
+        let Times { struck_work, largest_fault, start, .. } = times;
+        let early = |kind, keys| vec![at(range(percent(start, 50), start + struck_work), kind, keys)];
+        let size = range(Span::from_millis(10), largest_fault);
+        let offset = || keys! { "min": format!("-{largest_fault}"), "max": time(largest_fault) };
+        match self {
+            Work | Cost => Vec::new(),
+            HolderDies => early("power-cut", keys! { "who": "holder" }),
+            HolderCutOff => early("partition", keys! { "who": "holder", "hold": size }),
+            HolderPauses => early("pause", keys! { "who": "holder", "hold": size }),
+            ServersLost => early("partition", keys! { "who": "c1", "from": "servers", "hold": size }),
+            LeaderPauses => early("pause", keys! { "who": "server", "hold": size }),
+            Split => early("partition", keys! { "who": "leader-side", "shape": "two-sides", "hold": size }),
+            ClientsSkewed => {
+                let all = ["c1", "c2", "c3"].map(|client| keys! { "who": client, "by": offset() });
+                all.map(|keys| FaultTable { when: None, kind: "skew", keys }).into()
+            }
+            ServerCrashes => {
+                let seldom = range(pace, percent(pace, 200));
+                vec![every(seldom, "power-cut", keys! { "who": "server", "restart-after": size })]
+            }
+            ClockJumps => {
+                let often = range(percent(pace, 35), pace);
+                vec![every(often, "jump", keys! { "who": "server", "by": offset() })]
+            }
+            Lag => {
+                let lag = range(Span::from_millis(10), Span::from_millis(400));
+                let lasts = time(struck_work + start + start);
+                let delay = keys! { "who": "followers", "direction": "to", "by": lag, "hold": lasts };
+                let others = Array::from_iter(["followers", "servers", "clients"]);
+                let cut = keys! { "who": "leader", "from": others, "hold": time(largest_fault) };
+                vec![
+                    on(keys! { "event": "acquired" }, "delay", delay),
+                    on(keys! { "event": "acquired", "nth": 2, "after": "5ms" }, "partition", cut),
+                ]
+            }
+        }
+    }
+}

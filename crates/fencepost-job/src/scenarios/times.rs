@@ -1,0 +1,74 @@
+//! The times of a job's scenarios.
+
+use fencepost_model::Span;
+use fencepost_scenario::{Job, Variant};
+
+/// The longest time that a message travels, unless the job says otherwise.
+pub(super) const USUAL_LATENCY: Span = Span::from_millis(20);
+/// The lease by which times are scaled if a lock has none.
+const USUAL_LEASE: Span = Span::from_secs(10);
+/// Faults last at least this long, so that they outlast elections and failovers whatever the lease is.
+pub(super) const LEAST_FAULT: Span = Span::from_secs(8);
+/// Beyond this lease, the random runs skip idle time too.
+pub(super) const LONG_LEASE: Span = Span::from_secs(60);
+/// Work is never shortened below this, because some timers of clients and servers do not follow the lease.
+const LEAST_SHORTENED_WORK: Span = Span::from_secs(120);
+
+/// The times of one lock's scenarios. They follow from that lock and the job, and never from another lock.
+#[derive(Clone, Copy, PartialEq)]
+pub(crate) struct Times {
+    pub lease: Span,
+    /// The longest work. By default, it is 15 % of the lease, as in `four-locks`.
+    pub work: Span,
+    /// The longest work in runs with faults. It is shorter than `work` if that lasts for many leases.
+    pub struck_work: Span,
+    pub largest_fault: Span,
+    /// The time until a lock is first granted.
+    pub start: Span,
+    /// The further time that servers may need for their first election, if their ticks follow the session.
+    pub election: Span,
+}
+
+impl Times {
+    pub fn of(job: &Job, lock: &Variant) -> Times {
+        let lease = lock.lease().or(job.lease).unwrap_or(USUAL_LEASE);
+        // Two and a half leases, or twice that for a lock that keeps a silent holder for longer.
+        let usual = percent(lease, 250).max(LEAST_FAULT);
+        let takeover = (lock.descriptor.bounds)(&lock.settings).map(|bounds| bounds.dead_holder);
+        let for_lock = if takeover > Some(usual) { usual + usual } else { usual };
+        let largest_fault = for_lock.max(job.largest_fault.unwrap_or_default());
+        let extra_latency = job.latency.unwrap_or_default().saturating_sub(USUAL_LATENCY);
+        let work = job.work.unwrap_or(percent(lease, 15));
+        Times {
+            lease,
+            work,
+            struck_work: longest_telling_work(lock, work, largest_fault).map_or(work, |most| work.min(most)),
+            largest_fault,
+            start: Span::from_secs(1) + extra_latency.saturating_mul(20),
+            election: lock.renewal().filter(|_| lock.server_count() > 1).unwrap_or_default().min(LONG_LEASE),
+        }
+    }
+}
+
+/// The time in which a fault has had all its effects: it has ended, TCP has delivered what it held up, and a rival has
+/// taken over. Longer work only repeats renewals. `None` if the data sheet does not bound that time.
+fn longest_telling_work(lock: &Variant, work: Span, largest_fault: Span) -> Option<Span> {
+    let takeover = (lock.descriptor.bounds)(&lock.settings)?.dead_holder;
+    let renewal_stops = lock.features().service_level?.max_hold.filter(|most| *most < work);
+    let effects = largest_fault.saturating_mul(2) + takeover + renewal_stops.unwrap_or_default();
+    Some(whole_seconds(effects).max(LEAST_SHORTENED_WORK))
+}
+
+/// The longest work under this lock.
+pub fn work_under(job: &Job, lock: &Variant) -> Span {
+    Times::of(job, lock).work
+}
+
+pub(super) fn percent(time: Span, share: u64) -> Span {
+    time.millionths(share * 10_000)
+}
+
+/// Rounds up, because some libraries take no fractions.
+pub(crate) fn whole_seconds(time: Span) -> Span {
+    Span::from_secs(time.as_millis().div_ceil(1_000))
+}
