@@ -45,7 +45,7 @@ fn a_stopped_search_reports_no_headroom() {
     stop.raise();
     let Advised { result, text, .. } = Advised::with(WATCHDOG, THOROUGH, &stop);
     assert!(result.stopped && result.rows.is_empty());
-    assert!(text.contains("not tried: pause, unreachable,"), "{text}");
+    assert!(text.contains("not tried: pause, partition,"), "{text}");
     assert!(!text.contains("enough"), "{text}");
 }
 

@@ -114,13 +114,13 @@ fn with_a_unique_key_no_lock_is_needed(mut tried: RemedyReport) {
     assert!(days.broken.contains(EXCLUSIVE_BELIEF), "owners should overlap:  {:?}", days.broken);
     assert!(none.costs[1].in_vain > 0, "without a lock some work is wasted");
     assert_eq!(tried.row(is_unchanged).costs[1].in_vain, 0, "with a lock no work is wasted");
-    assert!(tried.text.contains("You do not need this lock"));
+    assert!(tried.text.contains("The lock only avoids wasted work"));
     for row in &mut tried.remedies.rows {
         if let Some(days) = &mut row.stress_runs {
             days.broken.insert(NO_LOST_UPDATE);
         }
     }
-    assert!(!report::remedies::markdown(&tried.remedies).contains("You do not need this lock"));
+    assert!(!report::remedies::markdown(&tried.remedies).contains("The lock only avoids wasted work"));
 }
 
 /// Control: with no lock and no check at the resource, the injected faults do cause lost updates.
@@ -191,7 +191,7 @@ fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
     assert!(tried.text.contains(", and the provider takes a key for each job: without any lock"));
     tried.remedies.rows.retain(|row| !matches!(row.change, RemedyChange::Provider | RemedyChange::NoLock(_)));
     let without = report::remedies::markdown(&tried.remedies);
-    for claim in ["You do not need this lock", "Stops all harm"] {
+    for claim in ["The lock only avoids wasted work", "Stops all harm"] {
         assert!(!without.contains(claim), "{without}");
     }
 }

@@ -4,7 +4,7 @@ use super::event;
 use crate::support::{CATALOGUE, INDEX, TempProject, is_long};
 use fencepost::StopFlag;
 use fencepost_explore::grid::FaultFamily;
-use fencepost_job::{MixedFaults, RowAnswer, Tolerated, WhatIf, named_variants, work_under};
+use fencepost_job::{JobRow, MixedFaults, RowAnswer, Tolerated, WhatIf, named_variants, work_under};
 use fencepost_model::{Gate, Span};
 use fencepost_scenario::{Job, Variant};
 use fencepost_sim::Runtime;
@@ -115,12 +115,13 @@ fn a_margin_that_the_lease_does_not_set_gets_its_own_setting() {
 #[test]
 fn mixed_faults_object_to_a_check_of_writes_alone() {
     let what_if = WhatIf { catalogue: &CATALOGUE, runtime: Runtime::best(), stop: &StopFlag::new() };
+    let row = |lock| JobRow { job: Job::default(), lock, cure_of: None };
     let objection =
-        |gate| MixedFaults::of(what_if, &Variant { gate, ..lock("coordinator") }).unwrap().objection;
+        |gate| MixedFaults::of(what_if, &row(Variant { gate, ..lock("coordinator") })).unwrap().objection;
     assert_eq!(objection(Gate::Token), None);
     assert_eq!(objection(Gate::TokenWritesOnly).as_deref(), Some("damaged the data"));
     what_if.stop.raise();
-    assert!(MixedFaults::of(what_if, &lock("coordinator-fenced")).is_none());
+    assert!(MixedFaults::of(what_if, &row(lock("coordinator-fenced"))).is_none());
 }
 
 #[test]

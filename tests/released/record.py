@@ -17,7 +17,7 @@ from pathlib import Path
 BINARY, RELEASE = (Path(argument).resolve() for argument in sys.argv[1:])
 ENVIRONMENT = {**os.environ, "FENCEPOST_COMMAND": "fencepost", "NO_COLOR": "1"}
 # Commands that `--help` does not list.
-HIDDEN = ["man", "worker", "survey"]
+HIDDEN = ["man", "worker", "survey", "advise", "remedies"]
 # A flag without a list of possible values is recorded with the first of these that it accepts.
 VALUES = ["2", "2s", "1/2", "w1:9:31s", "w1:9", "w1:9:kill", "pause.hold", "pause.hold=300ms", "pause", "mutex",
           "exclusive-grant", "ttl", "flash-sale", "who=pod", "acquired=got", "ms", "UTC", "dmy", "times",

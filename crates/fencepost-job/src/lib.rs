@@ -1,6 +1,17 @@
 //! The main task: from a job and its locks to margins, fixes, a choice and a guard.
 //!
-//! This crate prints nothing and reads no clock.
+//! Start at [`answer()`]. For a single cell of the table, ask [`WhatIf::tolerated`]. This crate prints nothing and reads no clock.
+//!
+//! | module | contents |
+//! | --- | --- |
+//! | `request.rs`, `rows.rs`, `file/` | the question: a job and its locks, from the command line or a job file |
+//! | `scenarios/` | the only writer of a job's scenarios |
+//! | `margins/` | the faults that a lock tolerates |
+//! | `changes/`, `trials/` | the settings and cures that a user could take, and the runs that confirm one |
+//! | `mixed.rs`, `operations.rs` | runs with several kinds of fault, and with maintenance |
+//! | `answer/` | the result, with the headroom and the choice |
+//! | `guard/` | floors and baselines |
+//! | `views/` | the results of `advise` and `remedies` |
 
 mod answer;
 mod changes;
@@ -11,6 +22,7 @@ mod margins;
 mod missing;
 mod mixed;
 mod operations;
+mod request;
 mod rows;
 mod scenarios;
 #[cfg(test)]
@@ -18,13 +30,63 @@ mod testing;
 mod trials;
 mod views;
 
-pub use answer::{JobAnswer, RowAnswer, SearchedJob};
+pub use answer::choice::{Choice, Objection, is_for_production};
+pub use answer::headroom::FaultHeadroom;
+pub use answer::{JobAnswer, RowAnswer};
+pub use margins::hazard::HazardFacts;
 pub use margins::limits::{ColumnLimit, GuardedHarm, LockLimits};
+pub use margins::safety::{Safety, breaks_a_promise, fails_by_itself, risk_behind, unsafe_harms};
+pub use margins::table::Workbench;
 pub use margins::what_if::{Tolerated, WhatIf};
 pub use mixed::MixedFaults;
 pub use operations::{OperationEffect, OperationResult};
-pub use rows::{JobRow, named_variants, with_cures};
+pub use request::{Request, Wanted};
+pub use rows::{JobRow, named_variants};
 pub use scenarios::faults::JobScenario;
 pub use scenarios::times::work_under;
 pub use trials::widening::{ShorterOutage, Widening};
 pub use views::{advise, remedies};
+
+use fencepost_explore::grid::GridTable;
+use fencepost_sweep::{ReplayError, RunEvent};
+use margins::table::SearchedJob;
+
+/// The progress of [`answer()`], in the order in which it is reported.
+pub enum JobEvent<'a> {
+    RandomRuns(&'a RunEvent),
+    Searches {
+        done: u64,
+        of: u64,
+    },
+    /// The table is known. The answer has nothing else yet.
+    Table(&'a GridTable, &'a JobAnswer),
+    FurtherRuns {
+        done: u64,
+        of: u64,
+    },
+}
+
+/// Computes the wanted parts of the answer, and stores it with its runs. The caller finishes the store.
+pub fn answer(
+    request: &Request,
+    wanted: Wanted,
+    bench: Workbench<'_>,
+    on_event: &(dyn Fn(JobEvent<'_>) + Sync),
+) -> Result<JobAnswer, ReplayError> {
+    let on_run = |event: &RunEvent| on_event(JobEvent::RandomRuns(event));
+    let on_search = |done, of| on_event(JobEvent::Searches { done, of });
+    let job = SearchedJob::search(&request.rows, bench, &on_run, &on_search)?;
+    let mut answer = JobAnswer::of_table(request, &job);
+    on_event(JobEvent::Table(&job.table, &answer));
+
+    if let Some(guard) = request.guard() {
+        let advised = answer.add_headroom(&job, &guard.job)?;
+        answer.guard = Some(guard.judge(&job, &answer.named_limits(), &advised)?);
+    }
+    if wanted > Wanted::Table {
+        answer.add_further_runs(&job, wanted, &|done, of| on_event(JobEvent::FurtherRuns { done, of }));
+        answer.choose(&job.table);
+    }
+    bench.store.store_answer(&answer)?;
+    Ok(answer)
+}

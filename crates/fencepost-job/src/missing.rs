@@ -1,11 +1,12 @@
 //! Finds the figures that an advice file leaves out although the answer depends on them.
 
-use crate::scenarios::baseline::BaselineFigures;
 use fencepost_model::{Hazard, SettingValue, Span};
 use fencepost_scenario::{Advice, Variant};
+use serde::{Deserialize, Serialize};
 
 /// A figure that the advice depends on, but that the advice file leaves out.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum MissingFigure {
     /// The time for which the lock is held: `holds`.
     Holds,
@@ -61,16 +62,11 @@ pub(crate) fn has_replicas(variant: &Variant) -> bool {
 
 /// The figure that the user must add to the advice file before this hazard can be judged; `None` if nothing
 /// is missing. `is_settled` means that the hold time cannot change the result.
-pub(crate) fn missing(
-    advice: &Advice,
-    calm: &BaselineFigures,
-    hazard: Hazard,
-    is_settled: bool,
-) -> Option<MissingFigure> {
+pub(crate) fn missing(advice: &Advice, hazard: Hazard, is_settled: bool) -> Option<MissingFigure> {
     match hazard {
         Hazard::Failover => (!deployment(advice).is_empty()).then_some(MissingFigure::Deployment),
         Hazard::Death => None,
-        _ => (calm.hold.is_none() && !is_settled && lease_can_end_mid_work(advice))
+        _ => (advice.environment.holds.is_none() && !is_settled && lease_can_end_mid_work(advice))
             .then_some(MissingFigure::Holds),
     }
 }

@@ -1,8 +1,10 @@
 //! Runs a lock under mixed faults, as `verify` draws them. The grid has only one kind of fault at a time.
 
 use crate::margins::what_if::WhatIf;
+use crate::rows::JobRow;
+use crate::scenarios::times::Times;
 use fencepost_model::Span;
-use fencepost_scenario::{Adjustment, Variant, Vocabulary};
+use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
 use fencepost_sweep::selection::named_locks;
 use fencepost_verify::{Effort, SearchLimits, Subject, Verifier};
 use serde::{Deserialize, Serialize};
@@ -18,6 +20,8 @@ pub struct MixedFaults {
     pub runs: u64,
     /// The lease in these runs.
     pub lease: Option<Span>,
+    /// The longest work in these runs; `None` if the job states none, so that any length was drawn.
+    pub work: Option<Span>,
     /// The reason against the lock, as the end of a sentence; `None` if the runs gave none.
     pub objection: Option<String>,
     /// Whether the lock has broken one of its own promises, with or without damage.
@@ -26,10 +30,12 @@ pub struct MixedFaults {
 
 impl MixedFaults {
     /// `None` if the runs were stopped.
-    pub fn of(WhatIf { catalogue, runtime, stop }: WhatIf<'_>, lock: &Variant) -> Option<MixedFaults> {
-        let lock = with_short_lease(lock, &catalogue.vocabulary()).unwrap_or_else(|| lock.clone());
+    pub fn of(WhatIf { catalogue, runtime, stop }: WhatIf<'_>, row: &JobRow) -> Option<MixedFaults> {
+        let lock = with_short_lease(&row.lock, &catalogue.vocabulary()).unwrap_or_else(|| row.lock.clone());
         let scenario = named_locks::alone(catalogue, &lock).ok()?;
-        let subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
+        let mut subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
+        let work = row.job.work.map(|_| scaled_work(row, &lock));
+        subject.job = Job { work, ..row.job };
         let limits =
             SearchLimits { effort: Effort::times(EFFORT).ok(), partition: None, jobs: NonZero::new(1) };
         let tally = Verifier::new(catalogue, &subject, runtime).search(limits, &|_, _| stop.is_raised());
@@ -42,7 +48,7 @@ impl MixedFaults {
             Ok(_) => None,
         };
         let (runs, has_bug) = tally.map_or((0, false), |it| (it.coverage.runs, it.broken_count() > 0));
-        (!stop.is_raised()).then_some(MixedFaults { runs, lease: lock.lease(), objection, has_bug })
+        (!stop.is_raised()).then_some(MixedFaults { runs, lease: lock.lease(), work, objection, has_bug })
     }
 }
 
@@ -55,4 +61,13 @@ fn with_short_lease(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> 
         adjusted.flatten().unwrap_or(lock)
     };
     renewed(lock.clone()).adjusted(Adjustment::Lease(LONGEST_LEASE), vocabulary).map(renewed)
+}
+
+/// The work keeps its share of the lease if `lock` has a shorter one than the row.
+fn scaled_work(row: &JobRow, lock: &Variant) -> Span {
+    let work = Times::of(&row.job, &row.lock).struck_work;
+    let Some((short, long)) = lock.lease().zip(row.lock.lease()).filter(|(short, long)| short < long) else {
+        return work;
+    };
+    Span::from_millis((work.as_millis() * short.as_millis()).div_ceil(long.as_millis()))
 }

@@ -1,6 +1,6 @@
 //! The rows of a comparison: the locks that the user has named, each followed by its cures.
 
-use fencepost_scenario::{Cure, Job, Variant, Vocabulary};
+use fencepost_scenario::{Job, Variant};
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
 
@@ -36,37 +36,24 @@ pub fn named_variants(
     Ok(locks)
 }
 
-/// Adds the cures of each lock, up to the first whose data sheet promises safe data. The runs then test that promise.
-pub fn with_cures(named: &[JobRow], vocabulary: &Vocabulary) -> Vec<JobRow> {
-    let mut rows: Vec<JobRow> = Vec::new();
-    for row in named {
-        rows.push(row.clone());
-        // The most promising cure stands next to its lock.
-        for mut lock in cures(&row.lock, vocabulary).into_iter().rev() {
-            let known = || named.iter().chain(&rows).map(|it| &it.lock);
-            if known().any(|it| it.keys(vocabulary) == lock.keys(vocabulary)) {
-                continue;
-            }
-            while known().any(|it| it.name == lock.name) {
-                lock.name += "-2";
-            }
-            rows.push(JobRow { job: row.job, lock, cure_of: Some(row.lock.name.clone()) });
-        }
+impl JobRow {
+    /// Whether the lock can be run beyond its table. Nothing supervises those runs, and a user's own code may end the
+    /// process. A real system would take minutes.
+    pub fn is_shipped_model(&self, catalogue: &Catalogue) -> bool {
+        !self.lock.kind.is_real() && catalogue.is_shipped(self.lock.descriptor.name)
     }
-    rows
 }
 
-fn cures(lock: &Variant, vocabulary: &Vocabulary) -> Vec<Variant> {
-    // Each row of a real system takes minutes.
-    if lock.kind.is_real() {
-        return Vec::from_iter(lock.fenced(vocabulary));
+/// The workload that a job names, if the runs have another one. They update one row.
+pub(crate) fn untested_workload(job: &Job) -> Option<&'static str> {
+    job.workload.filter(|name| *name != "register")
+}
+
+impl std::fmt::Debug for JobRow {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.debug_struct("JobRow")
+            .field("job", &self.job)
+            .field("lock", &self.lock.name)
+            .finish_non_exhaustive()
     }
-    let mut all: Vec<Variant> = Vec::new();
-    for cure in Cure::ALL {
-        if all.last().unwrap_or(lock).promises_safe_data() {
-            break;
-        }
-        all.extend(cure.applied_to(lock, vocabulary));
-    }
-    all
 }

@@ -1,7 +1,7 @@
 //! Results for unit tests.
 
+use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::{Headroom, MeasuredTolerance};
-use crate::views::advise::HazardResult;
 use fencepost_model::Hazard;
 
 /// A minimal result of `advise` for one hazard, without a formula and without an amount from the user.

@@ -1,8 +1,9 @@
 //! Formats the table of remedies: for each change to a lock, the harm that remains and the costs.
 
-use crate::advice::{assignment, hazard_amount, headline, lock_description, noun};
+use crate::advice::{assignment, hazard_amount, hazard_name, headline, lock_description, noun};
 use crate::formatting::{counted, distinct, list};
 use crate::job_remarks::untested_workload;
+use crate::page::Verdict;
 use crate::width::{TEXT, wrapped};
 use fencepost_job::advise::{AdviceResult, HazardOutcome, ToleranceDoubt};
 use fencepost_job::remedies::{CROWD, Remedies, RemedyChange, RemedyResult, WorkCost};
@@ -11,7 +12,24 @@ use fencepost_scenario::Advice;
 use serde_json::{Value, json};
 use std::fmt::Write;
 
+/// A change in the words of `compare`.
 pub fn change(change: &RemedyChange) -> String {
+    match change {
+        RemedyChange::Lock { name: "paxos", ttl } => {
+            described(&RemedyChange::Lock { name: "quorum", ttl: *ttl }, gate_description)
+        }
+        _ => described(change, gate_description),
+    }
+}
+
+/// Scripts identify a change by this text, so it keeps its released words.
+fn change_in_json(change: &RemedyChange) -> String {
+    described(change, |gate| {
+        if gate == Gate::IfVersion { "compare versions on write" } else { gate_description(gate) }
+    })
+}
+
+fn described(change: &RemedyChange, gate_description: fn(Gate) -> &'static str) -> String {
     match change {
         RemedyChange::AsItIs => "as it is".to_owned(),
         RemedyChange::Option(change) => assignment(change),
@@ -33,7 +51,7 @@ fn gate_description(gate: Gate) -> &'static str {
     match gate {
         Gate::None => "no check",
         Gate::OncePerKey => "a unique key for each job",
-        Gate::IfVersion => "compare versions on write",
+        Gate::IfVersion => "a version check",
         Gate::SameTransaction => "write in the lock's transaction",
         _ => "a fencing token",
     }
@@ -72,6 +90,15 @@ pub fn describe(advice: &Advice, advised: &AdviceResult, remedies: &Remedies) ->
     text
 }
 
+/// The recommendation of `compare`, as a paragraph above the remedies.
+pub fn recommendation(verdict: &Verdict) -> String {
+    let reason = match verdict.recommended {
+        Some(_) => "`fencepost compare` shows the margins and the code.",
+        None => &verdict.reason,
+    };
+    wrapped("", "", &format!("{}. {reason}", verdict.headline), TEXT) + "\n"
+}
+
 /// The indexes of the hazards that need a table column: those that break a property, or may do so, under at
 /// least one of the changes tried.
 fn columns(remedies: &Remedies) -> Vec<usize> {
@@ -82,7 +109,7 @@ fn columns(remedies: &Remedies) -> Vec<usize> {
 
 /// A hazard with its amount, if it has one: `pause 20s`.
 fn hazard_label((hazard, amount): (Hazard, u64)) -> String {
-    format!("{hazard} {}", size(hazard, amount)).trim_end().to_owned()
+    format!("{} {}", hazard_name(hazard), size(hazard, amount)).trim_end().to_owned()
 }
 
 fn size(hazard: Hazard, amount: u64) -> String {
@@ -129,8 +156,8 @@ fn harm(remedies: &Remedies, row: &RemedyResult) -> String {
     let harms = cells.filter_map(|(cell, (hazard, _))| {
         let is_harmed = cell.broken.iter().any(|property| row.is_harm(property));
         match (is_harmed, cell.doubt) {
-            (true, _) => Some(hazard.to_string()),
-            (false, Some(_)) => Some(format!("{hazard}?")),
+            (true, _) => Some(hazard_name(*hazard).to_owned()),
+            (false, Some(_)) => Some(format!("{}?", hazard_name(*hazard))),
             (false, None) => None,
         }
     });
@@ -239,7 +266,7 @@ fn remaining_harm(remedies: &Remedies, row: &RemedyResult) -> String {
         return format!("still: {}", harm.join(", "));
     }
     let doubted = row.cells.iter().zip(&remedies.hazards).filter(|(cell, _)| cell.doubt.is_some());
-    let hazards: Vec<String> = doubted.map(|(_, (hazard, _))| hazard.to_string()).collect();
+    let hazards: Vec<String> = doubted.map(|(_, (hazard, _))| hazard_name(*hazard).to_owned()).collect();
     format!("uncertain: {}", hazards.join(", "))
 }
 
@@ -252,7 +279,7 @@ fn checks_that_help(remedies: &Remedies) -> Vec<&'static str> {
     }))
 }
 
-/// Says that no lock is needed, if a check at the resource is enough. `None` if it is not.
+/// Says that the lock only avoids wasted work, if a check at the resource is enough. `None` if it is not.
 fn no_lock(tried: &[RemedyResult]) -> Option<String> {
     let enough = |row: &&RemedyResult| matches!(row.change, RemedyChange::NoLock(_)) && row.harm().is_empty();
     let rows: Vec<&RemedyResult> = tried.iter().filter(enough).collect();
@@ -262,7 +289,7 @@ fn no_lock(tried: &[RemedyResult]) -> Option<String> {
     let outside = first.provider.map_or("", |_| ", and the provider takes a key for each job");
     let in_vain = first.costs[1].in_vain * 100 / first.costs[1].pieces.max(1);
     Some(format!(
-        "You do not need this lock if every write can be checked ({}){outside}: without any lock, no update was lost or \
+        "The lock only avoids wasted work if every write can be checked ({}){outside}: without any lock, no update was lost or \
          done twice, neither in these runs nor in {} with many faults. But {in_vain} % of the work was in vain, with \
          {CROWD} clients that want the lock all the time.",
         checks.join(", or "),
@@ -293,7 +320,7 @@ pub fn to_json(advice: &Advice, remedies: &Remedies) -> Value {
             })
         });
         json!({
-            "change": change(&row.change),
+            "change": change_in_json(&row.change),
             "gate": row.gate.word(),
             "hazards": cells.collect::<Vec<_>>(),
             "harm": row.harm(),

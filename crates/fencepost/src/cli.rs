@@ -28,7 +28,7 @@ const MAIN: [&str; 7] = ["compare", "run", "verify", "replay", "new", "explain",
 
 /// The commands that it only names, by their subject. A test checks that no command is missing.
 const OTHERS: [(&str, &[&str]); 2] = [
-    ("locks", &["explore", "margin", "advise", "remedies", "shrink", "necessary", "detection"]),
+    ("locks", &["explore", "margin", "shrink", "necessary", "detection"]),
     ("files", &["list", "report", "check", "merge", "prune", "schema", "completions"]),
 ];
 

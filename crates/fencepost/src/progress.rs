@@ -42,6 +42,15 @@ impl Progress {
         self.bar.set_position(done);
     }
 
+    /// Like [`set_position`](Progress::set_position), for a bar that counts one thing after another.
+    pub fn count(&self, noun: &'static str, done: u64, of: u64) {
+        if self.bar.prefix() != noun {
+            self.bar.reset();
+            self.bar.set_prefix(noun);
+        }
+        self.set_position(done, of);
+    }
+
     /// Hides the bar while `print` runs.
     pub fn suspend(&self, print: impl FnOnce()) {
         self.bar.suspend(print);

@@ -1,14 +1,12 @@
 //! Searches the options of an advice file for changes that satisfy a condition.
 
-use super::{SuggestedChange, is_server_option, options, time_options};
-use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Span, VERSION};
-use fencepost_scenario::{Advice, Cure, Variant};
+use super::cures::program;
+use super::{SuggestedChange, is_server_option, options, switches, time_options};
+use fencepost_model::{SettingKind, SettingValue, Span};
+use fencepost_scenario::Advice;
 
 /// Changes that are made together.
 pub(crate) type Candidate = Vec<SuggestedChange>;
-
-/// Options that state a fact, or that change what the lock is for.
-const FIXED: [&str; 6] = [VERSION, "members", "nodes", "replicas", "promotion", "permits"];
 
 const MILLISECOND: u64 = 1_000_000;
 
@@ -55,25 +53,30 @@ impl CandidateSearch<'_> {
         };
         match kind {
             ChangeKind::Time => self.times(false, self.shortens),
-            ChangeKind::Switch => sufficient(switches(self.advice, false)),
+            ChangeKind::Switch => sufficient(self.switches(false)),
             ChangeKind::Number => self.numbers(),
             ChangeKind::Scale => self.scaled().into_iter().collect(),
             ChangeKind::OtherTime => [self.new_times(), self.times(false, !self.shortens)].concat(),
-            ChangeKind::Server => {
-                [sufficient(switches(self.advice, true)), self.times(true, self.shortens)].concat()
-            }
+            ChangeKind::Server => [sufficient(self.switches(true)), self.times(true, self.shortens)].concat(),
             ChangeKind::Pair => {
-                let first = [switches(self.advice, false), switches(self.advice, true), program(self.advice)];
+                let first = [self.switches(false), self.switches(true), program(self.advice)];
                 first.concat().iter().flat_map(|switch| self.after(switch)).collect()
             }
             ChangeKind::Program => sufficient(program(self.advice)),
         }
     }
 
+    /// The switches among the server's options, or among all others.
+    fn switches(&self, of_server: bool) -> Vec<SuggestedChange> {
+        let mut all = switches(&self.advice.variant);
+        all.retain(|change| is_server_option(self.advice, &change.option) == of_server);
+        all
+    }
+
     /// Changes of one time that is in use: of the server's options, or of all others.
     fn times(&self, of_server: bool, shortens: bool) -> Vec<Candidate> {
         let mut found = Vec::new();
-        for option in time_options(self.advice) {
+        for option in time_options(&self.advice.variant) {
             if option.now == Span::ZERO || is_server_option(self.advice, &option.name) != of_server {
                 continue;
             }
@@ -93,7 +96,7 @@ impl CandidateSearch<'_> {
 
     /// Gives a time that was left out, such as an expiry, the longest value that is sufficient.
     fn new_times(&self) -> Vec<Candidate> {
-        let unused = time_options(self.advice).into_iter().filter(|option| option.now == Span::ZERO);
+        let unused = time_options(&self.advice.variant).into_iter().filter(|option| option.now == Span::ZERO);
         let own = unused.filter(|option| !is_server_option(self.advice, &option.name));
         own.filter_map(|option| {
             let change = |value| vec![SuggestedChange::of(&option.name, Span::ZERO, Span(value))];
@@ -108,11 +111,11 @@ impl CandidateSearch<'_> {
 
     fn numbers(&self) -> Vec<Candidate> {
         let mut found = Vec::new();
-        for (spec, now) in options(self.advice) {
+        for (spec, now) in options(&self.advice.variant) {
             let (SettingKind::Number { max, .. }, SettingValue::Number(now)) = (spec.kind, now) else {
                 continue;
             };
-            if !FIXED.contains(&spec.name) && !is_server_option(self.advice, spec.name) {
+            if !is_server_option(self.advice, spec.name) {
                 let change = |value: u64| vec![SuggestedChange::of(spec.name, now, value)];
                 let end = now.saturating_mul(16).max(100).min(max);
                 found.extend(nearest(now, end, 1, &|value| (self.is_sufficient)(&change(value))).map(change));
@@ -124,7 +127,7 @@ impl CandidateSearch<'_> {
     /// Changes all times by the smallest sufficient factor, and then takes back the changes that are not
     /// needed.
     fn scaled(&self) -> Option<Candidate> {
-        let mut times = time_options(self.advice);
+        let mut times = time_options(&self.advice.variant);
         times.retain(|option| option.now > Span::ZERO && !is_server_option(self.advice, &option.name));
         let by = |factor: u64| -> Option<Candidate> {
             let all = times.iter().map(|option| {
@@ -162,51 +165,6 @@ impl CandidateSearch<'_> {
             .map(|rest| both(rest))
             .collect()
     }
-}
-
-/// Every other value of the flags and words, and every time that can be left out: among the server's options,
-/// or among all others.
-fn switches(advice: &Advice, of_server: bool) -> Vec<SuggestedChange> {
-    let mut all = Vec::new();
-    for (spec, now) in options(advice) {
-        if FIXED.contains(&spec.name) || is_server_option(advice, spec.name) != of_server {
-            continue;
-        }
-        let values: Vec<SettingValue> = match spec.kind {
-            SettingKind::Flag => vec![false.into(), true.into()],
-            SettingKind::Word(words) => words.iter().map(|(word, _)| (*word).into()).collect(),
-            SettingKind::Span { min: Span::ZERO, .. } => vec![Span::ZERO.into()],
-            _ => Vec::new(),
-        };
-        let others = values.into_iter().filter(|then| *then != now);
-        all.extend(others.map(|then| SuggestedChange::of(spec.name, now.clone(), then)));
-    }
-    all
-}
-
-/// The gates of the cures that fit the lock, and a key for each job. Among the hazards is a lost reply, after which a
-/// write is sent twice. So the fence also numbers its writes.
-pub(crate) fn curing_gates(variant: &Variant) -> impl Iterator<Item = Gate> {
-    let gate = |cure: Cure| if cure == Cure::Fence { Gate::TokenSeq } else { cure.gate() };
-    let unguarded = Variant { gate: Gate::None, ..variant.clone() };
-    let gates =
-        Cure::ALL.into_iter().filter(move |cure| cure.fits(&unguarded)).map(gate).chain([Gate::OncePerKey]);
-    gates.filter(|gate| *gate != variant.gate && !variant.is_semaphore())
-}
-
-/// The changes to the keys `commit`, `provider` and `gate` that make a program safer.
-fn program(advice: &Advice) -> Vec<SuggestedChange> {
-    let variant = &advice.variant;
-    let mut all = Vec::new();
-    if variant.commit == Commit::AfterRelease {
-        all.push(SuggestedChange::of("commit", variant.commit.word(), Commit::BeforeRelease.word()));
-    }
-    if let Some(provider) = variant.provider.filter(|gate| *gate != Gate::OncePerKey) {
-        all.push(SuggestedChange::of("provider", provider.word(), Gate::OncePerKey.word()));
-    }
-    let gates = curing_gates(variant);
-    all.extend(gates.map(|gate| SuggestedChange::of("gate", variant.gate.word(), gate.word())));
-    all
 }
 
 /// The round numbers after `from`, up to and including `to`, in that order. `to` may be the smaller one.

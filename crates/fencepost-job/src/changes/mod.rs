@@ -1,10 +1,13 @@
-//! The options of an advice file, and the lock's settings after one is changed.
+//! The changes that a user can make: the options of a lock, and the cures in the program. Nothing here runs a lock.
+//!
+//! `steps.rs` takes a bold step in each option, and `candidates.rs` looks for the smallest step that reaches a goal.
 
 pub(crate) mod candidates;
+pub(crate) mod cures;
 pub(crate) mod steps;
 
-use fencepost_model::{Commit, Gate, SettingKind, SettingSpec, SettingValue, Settings, Span};
-use fencepost_scenario::Advice;
+use fencepost_model::{Commit, Gate, Hazard, SettingKind, SettingSpec, SettingValue, Span, VERSION};
+use fencepost_scenario::{Advice, Variant, Vocabulary};
 
 /// An option whose value is a duration.
 pub(crate) struct TimeOption {
@@ -37,11 +40,39 @@ impl SuggestedChange {
     }
 }
 
+/// A change that restores the headroom for a hazard.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Remedy {
+    pub change: SuggestedChange,
+    /// Further options that have to change together with it.
+    pub along_with: Vec<SuggestedChange>,
+    /// The tolerance after the change; `None` if it is unlimited. For the holder's death, the longest wait.
+    pub tolerance: Option<u64>,
+    /// Whether simulation confirmed the change: with the new value, the hazard did no harm up to the required
+    /// tolerance.
+    pub confirmed: bool,
+    /// Whether the change aims at twice the user's amount, because the file names no headroom.
+    pub is_doubled: bool,
+    /// Whether it changes an option of the server, which the user may not own.
+    pub is_of_server: bool,
+    /// The other hazards for which the change takes needed tolerance away. Empty unless nothing else meets a floor.
+    pub weakens: Vec<Hazard>,
+    /// The new wait for a dead holder's lock, if the change makes it longer.
+    pub longer_takeover: Option<u64>,
+}
+
+impl Remedy {
+    /// All options that change.
+    pub fn changes(&self) -> Vec<SuggestedChange> {
+        [std::slice::from_ref(&self.change), &self.along_with].concat()
+    }
+}
+
+/// Options that state a fact, or that change what the lock is for.
+const FIXED: [&str; 7] = [VERSION, "servers", "members", "nodes", "replicas", "promotion", "permits"];
+
 /// The value of `persistence` with which a server syncs to disk before it answers, and so loses nothing.
 pub(crate) const DURABLE: &str = "aof-always";
-
-/// Options that select the model of the lock.
-const DEPLOYMENT_OPTIONS: [&str; 3] = ["servers", "replicas", "promotion"];
 
 /// Whether an option belongs to the server, which may be run by somebody else. The description of such an option
 /// in a preset begins with "setting of".
@@ -51,78 +82,73 @@ pub(crate) fn is_server_option(advice: &Advice, name: &str) -> bool {
         || of_preset.any(|option| option.spec.name == name && option.spec.about.starts_with("setting of"))
 }
 
-/// The options that the user can change, with their current values: those of the library preset if the advice
-/// file names one, or else the lock's settings.
-pub(crate) fn options(advice: &Advice) -> Vec<(SettingSpec, SettingValue)> {
-    let variant = &advice.variant;
-    let value = |settings: &Settings, spec: &SettingSpec| Some((*spec, settings.get(spec.name)?.clone()));
-    match &variant.preset {
-        Some(chosen) => {
-            let specs = chosen.preset.options.iter().map(|option| &option.spec);
-            let own = specs.filter(|spec| !DEPLOYMENT_OPTIONS.contains(&spec.name));
-            own.filter_map(|spec| value(&chosen.options, spec)).collect()
-        }
-        None => {
-            variant.descriptor.settings.iter().filter_map(|spec| value(&variant.settings, spec)).collect()
-        }
-    }
+/// The options that the user can change, with their current values.
+pub(crate) fn options(lock: &Variant) -> Vec<(SettingSpec, SettingValue)> {
+    lock.options().into_iter().filter(|(spec, _)| !FIXED.contains(&spec.name)).collect()
 }
 
-pub(crate) fn time_options(advice: &Advice) -> Vec<TimeOption> {
+/// Every other value of the flags and words, and every time that can be left out.
+pub(crate) fn switches(lock: &Variant) -> Vec<SuggestedChange> {
+    let mut all = Vec::new();
+    for (spec, now) in options(lock) {
+        let values: Vec<SettingValue> = match spec.kind {
+            SettingKind::Flag => vec![false.into(), true.into()],
+            SettingKind::Word(words) => words.iter().map(|(word, _)| (*word).into()).collect(),
+            SettingKind::Span { min: Span::ZERO, .. } => vec![Span::ZERO.into()],
+            _ => Vec::new(),
+        };
+        let others = values.into_iter().filter(|then| *then != now);
+        all.extend(others.map(|then| SuggestedChange::of(spec.name, now.clone(), then)));
+    }
+    all
+}
+
+pub(crate) fn time_options(lock: &Variant) -> Vec<TimeOption> {
     let option = |(spec, now): (SettingSpec, SettingValue)| match (spec.kind, now) {
         (SettingKind::Span { min, max }, SettingValue::Span(now)) => {
             Some(TimeOption { name: spec.name.to_owned(), now, min, max })
         }
         _ => None,
     };
-    options(advice).into_iter().filter_map(option).collect()
+    options(lock).into_iter().filter_map(option).collect()
+}
+
+/// The lock after these changes; `None` if the combination is invalid, or needs another model.
+pub(crate) fn changed_lock(
+    lock: &Variant,
+    changes: &[SuggestedChange],
+    vocabulary: &Vocabulary,
+) -> Option<Variant> {
+    let mut lock = lock.clone();
+    let mut values = Vec::new();
+    for SuggestedChange { option, then, .. } in changes {
+        let word = then.to_string();
+        match &**option {
+            "gate" => lock.gate = Gate::of(&word)?,
+            "provider" => lock.provider = Some(Gate::of(&word)?),
+            "commit" => lock.commit = Commit::of(&word)?,
+            name => {
+                let (spec, _) = lock.options().into_iter().find(|(spec, _)| spec.name == name)?;
+                spec.kind.check(then).ok()?;
+                values.push((name, then.clone()));
+            }
+        }
+    }
+    lock.with_options(&values, vocabulary).filter(|changed| changed.descriptor.name == lock.descriptor.name)
 }
 
 /// The advice file after these changes; `None` if the combination is invalid.
-pub(crate) fn with_changes(advice: &Advice, changes: &[SuggestedChange]) -> Option<Advice> {
-    let of_lock = changes.iter().filter(|change| !change.is_of_program());
-    let values: Vec<_> = of_lock.map(|change| (&*change.option, change.then.clone())).collect();
-    let mut changed = advice.with_settings(with_options(advice, &values)?);
-    for change in changes {
-        let (variant, word) = (&mut changed.variant, change.then.to_string());
-        match &*change.option {
-            "gate" => variant.gate = Gate::of(&word)?,
-            "provider" => variant.provider = Some(Gate::of(&word)?),
-            "commit" => variant.commit = Commit::of(&word)?,
-            _ => {}
+pub(crate) fn with_changes(
+    advice: &Advice,
+    changes: &[SuggestedChange],
+    vocabulary: &Vocabulary,
+) -> Option<Advice> {
+    let mut lock = changed_lock(&advice.variant, changes, vocabulary)?;
+    if lock.preset.is_some() {
+        // Explicit settings in the file override those of the preset.
+        for (name, value) in advice.variant.settings.iter().filter(|(name, _)| advice.overrides(name)) {
+            lock.settings.set(name, value.clone());
         }
     }
-    Some(changed)
-}
-
-/// The lock's settings with this value of an option; `None` if the combination is invalid.
-pub(crate) fn with_option(advice: &Advice, option: &str, value: SettingValue) -> Option<Settings> {
-    with_options(advice, &[(option, value)])
-}
-
-fn with_options(advice: &Advice, values: &[(&str, SettingValue)]) -> Option<Settings> {
-    let variant = &advice.variant;
-    let specs = variant.descriptor.settings;
-    let Some(chosen) = &variant.preset else {
-        let mut settings = variant.settings.clone();
-        for (option, value) in values {
-            specs.iter().find(|spec| spec.name == *option)?.kind.check(value).ok()?;
-            settings.set(option, value.clone());
-        }
-        return Some(settings);
-    };
-    let mut options = chosen.options.clone();
-    values.iter().for_each(|(option, value)| options.set(option, value.clone()));
-    let mapped =
-        (chosen.preset.convert)(&options).ok().filter(|mapped| mapped.lock == variant.descriptor.name)?;
-    let mut settings = Settings::defaults(specs);
-    for (name, value) in mapped.settings {
-        specs.iter().find(|spec| spec.name == name)?.kind.check(&value).ok()?;
-        settings.set(name, value);
-    }
-    // Explicit settings in the file override those of the preset.
-    for (name, value) in variant.settings.iter().filter(|(name, _)| advice.overrides(name)) {
-        settings.set(name, value.clone());
-    }
-    Some(settings)
+    Some(advice.with_variant(lock))
 }

@@ -1,8 +1,10 @@
 //! Lists the changes of one setting that a user could make, the most promising first.
 
+use super::cures::program_keys;
+use super::{SuggestedChange, changed_lock, switches, time_options};
 use crate::rows::JobRow;
 use crate::scenarios::times::{whole_seconds, work_under};
-use fencepost_model::{SettingKind, SettingValue, Span, VERSION, WorkloadPlan};
+use fencepost_model::{Span, WorkloadPlan};
 use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
 use fencepost_sweep::store::SettingChange;
 use std::collections::BTreeMap;
@@ -12,17 +14,19 @@ const WRITE_TIMEOUT_FACTOR: u64 = 4;
 /// The value for a time that is switched off, or that is longer than [`LONG_TIME`].
 const SHORT_TIME: Span = Span::from_secs(30);
 const LONG_TIME: Span = Span::from_secs(600);
+/// The lease is raised by these halves of what a margin lacks. A renewed lease adds only a part of itself to a margin.
+const RAISES: [u64; 3] = [2, 3, 6];
 
-pub(crate) struct Trials<'a> {
+pub(crate) struct Steps<'a> {
     /// Its work is stated, so that it does not follow a changed lease.
     row: JobRow,
     vocabulary: &'a Vocabulary,
 }
 
-impl<'a> Trials<'a> {
-    pub fn of(row: &JobRow, vocabulary: &'a Vocabulary) -> Trials<'a> {
+impl<'a> Steps<'a> {
+    pub fn of(row: &JobRow, vocabulary: &'a Vocabulary) -> Steps<'a> {
         let job = Job { work: Some(work_under(&row.job, &row.lock)), ..row.job };
-        Trials { row: JobRow { job, ..row.clone() }, vocabulary }
+        Steps { row: JobRow { job, ..row.clone() }, vocabulary }
     }
 
     /// The changes that may widen a margin of this size. If no size is safe, a switch is more likely to help than a time.
@@ -32,7 +36,7 @@ impl<'a> Trials<'a> {
         let longer_lease = self.row.lock.lease().and_then(|lease| self.with_lease(lease + lease));
         let others = self.with_times(size, |time| vec![time + time, Span(time.0 / 2)]);
         let times = Vec::from_iter(longer_lease.into_iter().chain([patient]).chain(others));
-        let switches = self.with_switches();
+        let switches = switches(&self.row.lock).into_iter().filter_map(|it| self.with(&[it])).collect();
         self.distinct(if size == Span::ZERO { [switches, times] } else { [times, switches] }.concat())
     }
 
@@ -52,7 +56,7 @@ impl<'a> Trials<'a> {
         self.distinct(lease.into_iter().chain(times).collect())
     }
 
-    pub fn with_lease(&self, lease: Span) -> Option<JobRow> {
+    fn with_lease(&self, lease: Span) -> Option<JobRow> {
         self.with_lock(self.row.lock.adjusted(Adjustment::Lease(lease), self.vocabulary)?)
     }
 
@@ -61,46 +65,35 @@ impl<'a> Trials<'a> {
         let values = |row: &JobRow| {
             let options =
                 row.lock.options().into_iter().map(|(spec, value)| (spec.name.to_owned(), value.to_string()));
-            BTreeMap::from_iter(
-                options.chain([("--write-timeout".to_owned(), write_timeout(row).to_string())]),
-            )
+            let mut all = BTreeMap::from_iter(options);
+            all.insert("--write-timeout".to_owned(), write_timeout(row).to_string());
+            all.extend(program_keys(&row.lock).map(|(key, word)| (key.to_owned(), word.to_owned())));
+            all
         };
         SettingChange::between(&values(&self.row), &values(changed))
     }
 
     /// Changes each of the lock's times. A limit is seldom far from the time that sets it, so the nearest comes first.
     fn with_times(&self, near: Span, values: impl Fn(Span) -> Vec<Span>) -> Vec<JobRow> {
-        let mut times =
-            Vec::from_iter(self.row.lock.options().into_iter().filter_map(|(spec, value)| match value {
-                SettingValue::Span(time) => Some((spec, time)),
-                _ => None,
-            }));
-        times.sort_by_key(|(_, time)| {
-            u128::from(near.max(*time).0) * 100 / u128::from(near.min(*time).0.max(1))
+        let mut times = time_options(&self.row.lock);
+        times.sort_by_key(|it| u128::from(near.max(it.now).0) * 100 / u128::from(near.min(it.now).0.max(1)));
+        let changes = times.iter().flat_map(|it| {
+            values(it.now).into_iter().map(|then| SuggestedChange::of(&it.name, it.now, then))
         });
-        let changes = times
-            .into_iter()
-            .flat_map(|(spec, time)| values(time).into_iter().map(move |it| (spec, it.into())));
-        let fitting = changes.filter(|(spec, value)| spec.kind.check(value).is_ok());
-        fitting.filter_map(|(spec, value)| self.with_option(spec.name, value)).collect()
+        changes.filter_map(|change| self.with(&[change])).collect()
     }
 
-    /// Gives each flag and each choice of words its other values.
-    fn with_switches(&self) -> Vec<JobRow> {
-        let mut all = Vec::new();
-        for (spec, _) in self.row.lock.options().into_iter().filter(|(spec, _)| spec.name != VERSION) {
-            let values = match spec.kind {
-                SettingKind::Flag => vec![true.into(), false.into()],
-                SettingKind::Word(words) => words.iter().map(|(word, _)| (*word).into()).collect(),
-                _ => Vec::new(),
-            };
-            all.extend(values.into_iter().filter_map(|value| self.with_option(spec.name, value)));
-        }
-        all
+    pub fn with(&self, changes: &[SuggestedChange]) -> Option<JobRow> {
+        self.with_lock(changed_lock(&self.row.lock, changes, self.vocabulary)?)
     }
 
-    fn with_option(&self, name: &str, value: SettingValue) -> Option<JobRow> {
-        self.with_lock(self.row.lock.with_option(name, value, self.vocabulary)?)
+    /// The longer leases that may widen a margin by `deficit`, the shortest first.
+    pub fn for_deficit(&self, deficit: Span) -> Vec<JobRow> {
+        let raised = |halves: u64| {
+            let lease = self.row.lock.lease()? + Span(deficit.0 / 2).saturating_mul(halves);
+            self.with_lease(whole_seconds(lease))
+        };
+        RAISES.into_iter().filter_map(raised).collect()
     }
 
     /// `None` if the lock needs other machines, or loses its tokens or its lease.

@@ -9,19 +9,19 @@
 #[cfg(feature = "full")]
 mod config;
 pub mod keys;
-mod references;
+pub(crate) mod references;
 
-use crate::guard::losses::Floor;
-use crate::guard::{GuardedLock, OUTAGE_FLOOR, Place};
+use crate::margins::hazard::{HazardFacts, stated_amount};
 use crate::rows::JobRow;
 use fencepost_explore::grid::FaultFamily;
-use fencepost_model::Span;
+use fencepost_model::{Hazard, Span};
 use fencepost_scenario::keys::JOB_TIMES;
-use fencepost_scenario::{Advice, Environment, Job, JobFile, JobLock, is_job_file, parse_job};
+use fencepost_scenario::{Advice, Job, JobFile, JobLock, is_job_file, parse_job};
 use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::store::SettingChange;
 use fencepost_sweep::{Catalogue, Refused, TextFile};
 use flate2::bufread::MultiGzDecoder;
+use references::Place;
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
@@ -32,10 +32,6 @@ pub const FILE: &str = "lock.toml";
 /// A floor or a measurement makes the faults larger, but not beyond this many leases, or else [`LONG_FAULT`].
 const MOST_LEASES: u64 = 100;
 const LONG_FAULT: Span = Span::from_secs(3_600);
-/// The keys that do not change the runs of `compare`.
-const ONLY_FOR_ADVISE: [&str; 4] =
-    ["workload", "headroom", "environment.clock.drift", "environment.failover"];
-
 pub struct LoadedJob {
     pub path: PathBuf,
     /// Its locks have the numbers of `[job]`.
@@ -43,7 +39,7 @@ pub struct LoadedJob {
     /// Sentences about values that are not used as they stand.
     pub notes: Vec<String>,
     /// The text with the application's values in it.
-    text: String,
+    pub(crate) text: String,
     /// The place of each such value, by its keys in the job file.
     pub(crate) origins: BTreeMap<Vec<String>, Place>,
 }
@@ -91,10 +87,6 @@ impl LoadedJob {
         Ok(LoadedJob { path: path.to_owned(), file, notes, text, origins })
     }
 
-    fn environment(&self) -> &Environment {
-        &self.file.locks[0].advice.environment
-    }
-
     /// One row for each lock.
     pub fn rows(&self, catalogue: &Catalogue) -> Result<Vec<JobRow>, Refused> {
         let Job { work, latency, servers, .. } = self.file.job;
@@ -122,47 +114,9 @@ impl LoadedJob {
 
     /// The largest faults under `[environment]`.
     pub fn measured(&self) -> BTreeMap<FaultFamily, Span> {
-        let Environment { pause, unreachable, clock, .. } = self.environment();
-        let all = [
-            (FaultFamily::Pause, pause.as_ref().map(|it| it.max)),
-            (FaultFamily::Partition, unreachable.as_ref().map(|it| it.max)),
-            (FaultFamily::Skew, clock.as_ref().and_then(|it| it.step)),
-        ];
-        all.into_iter().filter_map(|(family, size)| Some((family, size?))).collect()
-    }
-
-    /// Names the keys of the file whose figures `compare` does not use; `None` if there are none.
-    pub fn unused_note(&self) -> Option<String> {
-        let stated = ONLY_FOR_ADVISE.into_iter().filter(|key| self.file.lines.contains_key(*key));
-        let keys = Vec::from_iter(stated.map(|key| format!("`{key}`"))).join(", ");
-        (!keys.is_empty()).then(|| format!("only `fencepost advise` uses the figures of {keys}"))
-    }
-
-    pub fn guarded(&self, lock: &JobLock) -> GuardedLock {
-        let margins = lock.margins.iter();
-        let floors = margins.map(|it| {
-            (format!("floor.{}.{}", it.harm, it.faults), it.least.map_or(Floor::Safe, Floor::UpTo))
-        });
-        let floors = floors
-            .chain(lock.longest_outage.map(|most| (OUTAGE_FLOOR.to_owned(), Floor::UpTo(most))))
-            .collect();
-        let (values, other_floors, places) = Default::default();
-        let mut guarded =
-            GuardedLock { name: lock.advice.variant.name.clone(), values, floors, other_floors, places };
-        for entry in keys::entries(&self.text) {
-            let own = entry.path.strip_prefix(&lock.table[..]).unwrap_or(&entry.path);
-            let key = own.join(".");
-            let here = Place { file: self.path.display().to_string(), line: entry.line, key: key.clone() };
-            guarded.places.insert(key.clone(), self.origins.get(&entry.path).cloned().unwrap_or(here));
-            let Some(value) = entry.literal() else { continue };
-            match own[0].as_str() {
-                "format" | "title" | "variant" | "workload" | "headroom" => {}
-                "floor" if guarded.floors.contains_key(&key) => {}
-                "floor" => _ = guarded.other_floors.insert(key, value),
-                _ => _ = guarded.values.insert(key, value),
-            }
-        }
-        guarded
+        let advice = &self.file.locks[0].advice;
+        let size = |hazard| Some((HazardFacts::of(hazard).column?, Span(stated_amount(hazard, advice)?)));
+        Hazard::ALL.iter().filter_map(|(hazard, ..)| size(*hazard)).collect()
     }
 
     /// The row of one lock if a key had its old value; `None` if the file is not valid then.

@@ -1,11 +1,10 @@
 //! Replaces each `{ from = FILE, key = KEY }` in a job file by the application's own value.
 
 use super::keys::{Entry, entries};
-use crate::guard::Place;
 use fencepost_model::{SettingKind, Span};
 use fencepost_scenario::{Diagnostic, Diagnostics, Vocabulary};
 use fencepost_sweep::Refused;
-use serde::Deserialize;
+use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 use std::ops::Range;
 use std::path::Path;
@@ -23,6 +22,14 @@ pub(super) struct Reference {
     /// The 1-based number of a document in a YAML file.
     #[cfg_attr(not(feature = "full"), expect(dead_code, reason = "this build reads no YAML"))]
     pub document: Option<usize>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Place {
+    pub file: String,
+    pub line: usize,
+    /// The name of the key in that file.
+    pub key: String,
 }
 
 /// The value of one key in the application's file.

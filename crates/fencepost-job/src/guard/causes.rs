@@ -1,24 +1,21 @@
 //! Finds out which changed setting has cost a margin, and which lease would bring it back.
 
 use super::losses::Loss;
-use super::{GuardedLock, Regression, Revert};
-use crate::answer::SearchedJob;
-use crate::changes::steps::Trials;
+use super::{GuardedLock, Regression};
+use crate::changes::steps::Steps;
+use crate::file::LoadedJob;
+use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
-use crate::scenarios::times::whole_seconds;
 use fencepost_model::Span;
 use fencepost_sweep::store::SettingChange;
 
-/// The lease is raised by these halves of what a margin lacks. A renewed lease adds only a part of itself to a margin.
-const RAISES: [u64; 3] = [2, 3, 6];
-
 pub(super) struct Causes<'a> {
-    pub job: SearchedJob<'a>,
+    pub job: &'a SearchedJob<'a>,
     /// The index of the lock in its file.
     pub index: usize,
     pub lock: &'a GuardedLock,
-    pub revert: Revert<'a>,
+    pub file: &'a LoadedJob,
 }
 
 impl Causes<'_> {
@@ -44,7 +41,7 @@ impl Causes<'_> {
         let (mut alone, mut together) = (Vec::new(), Vec::new());
         for change in changes.iter().filter(|_| changes.len() > 1) {
             let is_better = |it: &Tolerated| loss.now.tolerated.is_below(it, loss.now.tried);
-            match (self.revert)(self.index, change).and_then(|row| self.search(&row, loss, is_better)) {
+            match self.reverted(change).and_then(|row| self.search(&row, loss, is_better)) {
                 Some(tolerated) if loss.is_undone_by(&tolerated) => alone.push(vec![change.clone()]),
                 Some(_) => together.push(change.clone()),
                 None => {}
@@ -62,7 +59,7 @@ impl Causes<'_> {
         let place = self.lock.place_of(changes.first().map_or(&floor, |change| &change.key));
         let row = &self.job.rows[self.index];
         let sets_lease = |change: &SettingChange| {
-            (self.revert)(self.index, change).is_some_and(|old| old.lock.lease() != row.lock.lease())
+            self.reverted(change).is_some_and(|old| old.lock.lease() != row.lock.lease())
         };
         let restoring_lease =
             if changes.iter().any(sets_lease) { None } else { self.restoring_lease(row, &losses) };
@@ -72,15 +69,17 @@ impl Causes<'_> {
         Some(Regression { lock: self.lock.name.clone(), changes, place, losses, restoring_lease })
     }
 
+    fn reverted(&self, change: &SettingChange) -> Option<JobRow> {
+        self.file.reverted(self.job.what_if.catalogue, self.index, change)
+    }
+
     fn restoring_lease(&self, row: &JobRow, losses: &[Loss]) -> Option<Span> {
         let deficit = losses.iter().map(Loss::deficit).collect::<Option<Vec<_>>>()?.into_iter().min()?;
-        let (lease, vocabulary) = (row.lock.lease()?, self.job.what_if.catalogue.vocabulary());
-        let trials = Trials::of(row, &vocabulary);
-        let raised = |halves: u64| whole_seconds(lease + Span(deficit.0 / 2).saturating_mul(halves));
-        let restores = |longer: JobRow| {
-            losses.iter().all(|loss| self.search(&longer, loss, |it| loss.is_undone_by(it)).is_some())
+        let vocabulary = self.job.what_if.catalogue.vocabulary();
+        let restores = |longer: &JobRow| {
+            losses.iter().all(|loss| self.search(longer, loss, |it| loss.is_undone_by(it)).is_some())
         };
-        RAISES.into_iter().map(raised).find(|lease| trials.with_lease(*lease).is_some_and(restores))
+        Steps::of(row, &vocabulary).for_deficit(deficit).into_iter().find(restores)?.lock.lease()
     }
 
     fn search(

@@ -1,8 +1,9 @@
 //! Detects changes of settings that take away required headroom, for continuous integration.
 
-use crate::margins::headroom::{Headroom, MeasuredTolerance};
-use crate::views::advise::{AdviceResult, HazardResult};
-use fencepost_explore::tolerance::amount;
+use crate::changes::cures::program_keys;
+use crate::margins::hazard_result::meets_floor;
+use crate::margins::headroom::MeasuredTolerance;
+use crate::views::advise::AdviceResult;
 use fencepost_model::{Hazard, SettingValue, UnusedValue};
 use fencepost_scenario::{Advice, LeastTolerance};
 use std::collections::BTreeMap;
@@ -83,7 +84,7 @@ pub fn headroom_losses(
     }
     for now in &advised.rows {
         let old_row = old.and_then(|(_, old)| old.row(now.hazard));
-        let is_weaker = old_row.is_some_and(|before| rank(now.headroom) < rank(before.headroom));
+        let is_weaker = old_row.is_some_and(|before| now.headroom.rank() < before.headroom.rank());
         if is_weaker && all.iter().all(|loss| loss.hazard != now.hazard) {
             all.push(HeadroomLoss {
                 hazard: now.hazard,
@@ -104,34 +105,6 @@ pub fn headroom_losses(
         unused: Some(unused.clone()),
     }));
     all
-}
-
-/// Orders headroom from worst to best: 0 for too little, 1 for uncertain, 2 for sufficient.
-const fn rank(headroom: Headroom) -> u8 {
-    match headroom {
-        Headroom::Short(_) | Headroom::None | Headroom::BrokenAnyway => 0,
-        Headroom::NotPromised | Headroom::NotKnown(_) => 1,
-        Headroom::NotAsked | Headroom::NotTried | Headroom::Unlimited | Headroom::Left(_) => 2,
-    }
-}
-
-/// Whether the tolerance meets the required minimum. It never does if nothing was tried, the formula promises
-/// nothing, or the holder's death does harm.
-pub(crate) fn meets_floor(row: &HazardResult, least: LeastTolerance) -> bool {
-    if matches!(
-        row.headroom,
-        Headroom::NotPromised | Headroom::None | Headroom::NotKnown(_) | Headroom::BrokenAnyway
-    ) {
-        return false;
-    }
-    match (row.measured, least) {
-        (MeasuredTolerance::Everything { .. }, LeastTolerance::Hold)
-        | (MeasuredTolerance::Within(_), LeastTolerance::Hold) => true,
-        (MeasuredTolerance::Everything { tried }, LeastTolerance::UpTo(least)) => tried >= amount(least),
-        (MeasuredTolerance::UpTo { safe, .. }, LeastTolerance::UpTo(least)) => safe >= amount(least),
-        (MeasuredTolerance::Within(longest), LeastTolerance::UpTo(least)) => longest <= amount(least),
-        _ => false,
-    }
 }
 
 /// The options that differ between two advice files.
@@ -156,9 +129,7 @@ fn configuration(advice: &Advice) -> BTreeMap<String, SettingValue> {
         variant.settings.iter().filter(|(name, _)| variant.preset.is_none() || advice.overrides(name));
     let mut all: BTreeMap<_, _> =
         options.chain(settings).map(|(name, value)| (name.to_owned(), value.clone())).collect();
-    all.insert("gate".to_owned(), variant.gate.word().into());
-    all.insert("commit".to_owned(), variant.commit.word().into());
-    all.extend(variant.provider.map(|gate| ("provider".to_owned(), gate.word().into())));
+    all.extend(program_keys(variant).map(|(key, word)| (key.to_owned(), word.into())));
     all.insert("obeys-deadline".to_owned(), SettingValue::Flag(advice.obeys_deadline));
     all
 }
@@ -171,34 +142,4 @@ fn line(advice: &Advice, old: Option<&Advice>) -> Option<usize> {
     let changed =
         changes.iter().flat_map(|change| paths(&change.option)).find_map(|path| advice.line_of(&path));
     changed.or_else(|| changes.first().and_then(|_| advice.line_of("lock")))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::testing;
-    use fencepost_model::{Quantity, Span};
-
-    #[test]
-    fn a_floor_is_kept_up_to_the_last_nanosecond() {
-        let least = LeastTolerance::UpTo(Quantity::Span(Span(100)));
-        let is_met =
-            |measured| meets_floor(&testing::row(Hazard::Pause, measured, Headroom::NotAsked), least);
-        assert!(is_met(MeasuredTolerance::UpTo { safe: 100, breaks: 101 }));
-        assert!(!is_met(MeasuredTolerance::UpTo { safe: 99, breaks: 100 }));
-        assert!(is_met(MeasuredTolerance::Everything { tried: 100 }));
-        assert!(!is_met(MeasuredTolerance::Everything { tried: 99 }), "more was not tried");
-        // For the holder's death, the floor is an upper limit on how long others wait for the lock.
-        assert!(is_met(MeasuredTolerance::Within(100)) && !is_met(MeasuredTolerance::Within(101)));
-        assert!(!is_met(MeasuredTolerance::Never) && !is_met(MeasuredTolerance::NotTried));
-    }
-
-    #[test]
-    fn an_unguaranteed_tolerance_does_not_meet_a_floor() {
-        let safe = MeasuredTolerance::Everything { tried: 100 };
-        let holds =
-            |headroom| meets_floor(&testing::row(Hazard::Pause, safe, headroom), LeastTolerance::Hold);
-        assert!(holds(Headroom::Unlimited));
-        assert!(!holds(Headroom::NotPromised) && !holds(Headroom::None) && !holds(Headroom::BrokenAnyway));
-    }
 }

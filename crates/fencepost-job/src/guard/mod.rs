@@ -2,16 +2,19 @@
 
 mod causes;
 pub(crate) mod hazards;
+pub(crate) mod judge;
 pub(crate) mod losses;
 pub mod writing;
 
+pub use crate::file::references::Place;
 pub use hazards::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses};
+pub use judge::{Baseline, Guard};
 pub use losses::{Floor, Loss, todays_floors};
 
-use crate::answer::{JobAnswer, RowAnswer, SearchedJob};
+use crate::file::{LoadedJob, keys};
 use crate::margins::limits::LockLimits;
-use crate::rows::JobRow;
 use fencepost_model::Span;
+use fencepost_scenario::JobLock;
 use fencepost_sweep::store::SettingChange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -28,6 +31,9 @@ pub struct GuardResult {
     pub locks: Vec<GuardedLock>,
     pub regressions: Vec<Regression>,
     pub notices: Vec<Notice>,
+    /// The file with the accepted floors, which the caller has to save; `None` if it does not change.
+    #[serde(skip)]
+    pub accepted_text: Option<String>,
 }
 
 /// The part of a job file that is about one lock. Keys are dotted paths, as if the file had no other lock.
@@ -41,14 +47,6 @@ pub struct GuardedLock {
     pub other_floors: BTreeMap<String, String>,
     /// The line that gives each value, which may be in the application's own file.
     pub places: BTreeMap<String, Place>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
-    pub file: String,
-    pub line: usize,
-    /// The name of the key in that file.
-    pub key: String,
 }
 
 /// The margins that one cause has cost a lock.
@@ -81,9 +79,6 @@ pub enum NoticeLevel {
     Improvement,
 }
 
-/// Reads the job file again with the old value of one key of the lock with this index; `None` if that is not valid.
-pub type Revert<'a> = &'a dyn Fn(usize, &SettingChange) -> Option<JobRow>;
-
 /// One lock in one run.
 #[derive(Clone, Copy)]
 struct Measured<'a> {
@@ -92,6 +87,33 @@ struct Measured<'a> {
 }
 
 impl GuardedLock {
+    pub fn of(job: &LoadedJob, lock: &JobLock) -> GuardedLock {
+        let margins = lock.margins.iter();
+        let floors = margins.map(|it| {
+            (format!("floor.{}.{}", it.harm, it.faults), it.least.map_or(Floor::Safe, Floor::UpTo))
+        });
+        let floors = floors
+            .chain(lock.longest_outage.map(|most| (OUTAGE_FLOOR.to_owned(), Floor::UpTo(most))))
+            .collect();
+        let (values, other_floors, places) = Default::default();
+        let mut guarded =
+            GuardedLock { name: lock.advice.variant.name.clone(), values, floors, other_floors, places };
+        for entry in keys::entries(&job.text) {
+            let own = entry.path.strip_prefix(&lock.table[..]).unwrap_or(&entry.path);
+            let key = own.join(".");
+            let here = Place { file: job.path.display().to_string(), line: entry.line, key: key.clone() };
+            guarded.places.insert(key.clone(), job.origins.get(&entry.path).cloned().unwrap_or(here));
+            let Some(value) = entry.literal() else { continue };
+            match own[0].as_str() {
+                "format" | "title" | "variant" | "workload" | "headroom" => {}
+                "floor" if guarded.floors.contains_key(&key) => {}
+                "floor" => _ = guarded.other_floors.insert(key, value),
+                _ => _ = guarded.values.insert(key, value),
+            }
+        }
+        guarded
+    }
+
     /// The place of a key, or that of the lock if the file lacks the key.
     pub fn place_of(&self, key: &str) -> Place {
         let of_lock = || Place { key: key.to_owned(), ..self.places["lock"].clone() };
@@ -101,39 +123,4 @@ impl GuardedLock {
     pub fn notice(&self, level: NoticeLevel, key: &str, text: String) -> Notice {
         Notice { level, lock: self.name.clone(), place: self.place_of(key), text }
     }
-}
-
-impl GuardResult {
-    /// `baseline` is the answer for an earlier version of the file.
-    pub fn judge(
-        &mut self,
-        job: SearchedJob<'_>,
-        rows: &[RowAnswer],
-        baseline: Option<&JobAnswer>,
-        revert: Revert<'_>,
-    ) {
-        let all_now = measured(&self.locks, rows);
-        let earlier = baseline.and_then(|it| Some(measured(&it.guard.as_ref()?.locks, &it.rows)));
-        let mut earlier = earlier.unwrap_or_default();
-        // A file's only lock is the same one, even if its library has changed.
-        let is_only_lock = all_now.len() == 1 && earlier.len() == 1;
-        for (index, now) in all_now.iter().enumerate() {
-            let before = earlier.iter().position(|it| is_only_lock || it.lock.name == now.lock.name);
-            let before = before.map(|position| earlier.remove(position));
-            let changes = before.map(|it| SettingChange::between(&it.lock.values, &now.lock.values));
-            let causes = causes::Causes { job, index, lock: now.lock, revert };
-            self.regressions.extend(causes.of(losses::losses(*now, before), changes.unwrap_or_default()));
-            self.notices.extend(losses::notices(*now, before));
-        }
-        for gone in earlier {
-            let text =
-                format!("`{}` was removed from the file, so nothing guards it any more", gone.lock.name);
-            self.notices.push(self.locks[0].notice(NoticeLevel::Warning, "lock", text));
-        }
-    }
-}
-
-fn measured<'a>(locks: &'a [GuardedLock], rows: &'a [RowAnswer]) -> Vec<Measured<'a>> {
-    let named = rows.iter().filter(|row| row.cure_of.is_none());
-    locks.iter().zip(named).map(|(lock, row)| Measured { lock, limits: &row.limits }).collect()
 }

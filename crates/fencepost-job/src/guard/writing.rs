@@ -1,9 +1,9 @@
 //! Writes a job file, and gives it today's margins as floors.
 
+use super::GuardedLock;
 use super::losses::todays_floors;
-use crate::answer::RowAnswer;
 use crate::file::{LoadedJob, keys};
-use crate::margins::limits::GuardedHarm;
+use crate::margins::limits::{GuardedHarm, LockLimits};
 use crate::rows::JobRow;
 use crate::scenarios::times::work_under;
 use fencepost_model::Gate;
@@ -68,13 +68,13 @@ fn lines(lock: &Variant, vocabulary: &Vocabulary) -> String {
     all.join("\n") + "\n"
 }
 
-/// `text` with the floors of these answers. `job` was read from it.
-pub fn with_floors(text: &str, job: &LoadedJob, answers: &[RowAnswer], accept: Accept) -> Option<String> {
+/// `text` with the floors of these limits. `job` was read from it.
+pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: Accept) -> Option<String> {
     let mut document: DocumentMut = text.parse().ok()?;
     keys::set(&mut document, &["format".to_owned()], Some(i64::from(ADVICE_FORMAT).into()))?;
-    for (lock, answer) in job.file.locks.iter().zip(answers.iter().filter(|it| it.cure_of.is_none())) {
-        let (old, gate) = (job.guarded(lock).floors, lock.advice.variant.gate);
-        for (column, floor) in todays_floors(&answer.limits, gate) {
+    for (lock, limits) in job.file.locks.iter().zip(limits) {
+        let (old, gate) = (GuardedLock::of(job, lock).floors, lock.advice.variant.gate);
+        for (column, floor) in todays_floors(limits, gate) {
             let is_wanted = match old.get(&column.key()) {
                 Some(old) => floor > *old || floor < *old && accept == Accept::Weaker,
                 // Behind a gate, a shorter lease shows only in the margins of two holders.

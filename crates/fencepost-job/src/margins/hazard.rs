@@ -3,9 +3,10 @@
 
 use crate::missing::{has_replicas, lease_of};
 use crate::scenarios::baseline::DEFAULT_DRIFT_PPM;
+use fencepost_explore::grid::FaultFamily;
 use fencepost_explore::margin::Axis;
 use fencepost_model::{Gate, Hazard, property_name};
-use fencepost_scenario::{Environment, Variant};
+use fencepost_scenario::{Advice, Environment, Variant};
 
 /// The properties whose violations are reported.
 pub const REPORTED_PROPERTIES: [&str; 6] = [
@@ -17,21 +18,46 @@ pub const REPORTED_PROPERTIES: [&str; 6] = [
     property_name::PROGRESS,
 ];
 
-/// The fault parameters to vary for a hazard; the smallest tolerance among them counts. Empty for the
-/// holder's death, where the wait for the lock is measured instead.
+/// How a hazard is named, stated and simulated.
+#[derive(Clone, Copy)]
+pub struct HazardFacts {
+    /// Its name in the output of every command.
+    pub name: &'static str,
+    /// The key under `[environment]` that states its size.
+    key: Option<&'static str>,
+    /// The column of the table whose margins have the same unit.
+    pub column: Option<FaultFamily>,
+    /// The fault parameters to vary. The smallest tolerance among them counts.
+    axes: &'static [Axis],
+}
+
+impl HazardFacts {
+    pub const fn of(hazard: Hazard) -> HazardFacts {
+        use Axis::{CutHold, DownHold, DriftPpm, JumpBy, LossCount, PauseHold, RefusedHold};
+        use FaultFamily::{Partition, Pause, Skew};
+        let (name, key, column, axes): (_, _, _, &[Axis]) = match hazard {
+            Hazard::Pause => (Pause.word(), Some("pause"), Some(Pause), &[PauseHold]),
+            Hazard::Unreachable => {
+                (Partition.word(), Some("unreachable"), Some(Partition), &[CutHold, RefusedHold])
+            }
+            Hazard::Failover => ("server crash", Some("failover"), None, &[DownHold]),
+            Hazard::ClockStep => (Skew.word(), Some("clock"), Some(Skew), &[JumpBy]),
+            Hazard::Drift => ("clock drift", Some("clock"), None, &[DriftPpm]),
+            Hazard::LostReply => ("lost reply", None, None, &[LossCount]),
+            // The wait for the lock is measured instead.
+            Hazard::Death => ("holder crash", None, None, &[]),
+        };
+        HazardFacts { name, key, column, axes }
+    }
+}
+
+/// The fault parameters to vary for a hazard of this lock.
 pub(crate) fn axes(hazard: Hazard, variant: &Variant) -> &'static [Axis] {
     match hazard {
-        Hazard::Pause => &[Axis::PauseHold],
-        // If the store has replicas, simulate an unreachable store only by cutting off the client. Servers
-        // that refused connections would cause a failover, which is a different hazard.
+        // Servers that refused connections would cause a failover, which is a different hazard.
         Hazard::Unreachable if has_replicas(variant) => &[Axis::CutHold],
-        Hazard::Unreachable => &[Axis::CutHold, Axis::RefusedHold],
         Hazard::Failover if has_replicas(variant) => &[Axis::ReplicationLag],
-        Hazard::Failover => &[Axis::DownHold],
-        Hazard::ClockStep => &[Axis::JumpBy],
-        Hazard::Drift => &[Axis::DriftPpm],
-        Hazard::LostReply => &[Axis::LossCount],
-        Hazard::Death => &[],
+        _ => HazardFacts::of(hazard).axes,
     }
 }
 
@@ -54,15 +80,17 @@ pub(crate) fn user_amount(hazard: Hazard, environment: &Environment, variant: &V
     }
 }
 
+/// Like [`user_amount`], without the default for a drift.
+pub(crate) fn stated_amount(hazard: Hazard, advice: &Advice) -> Option<u64> {
+    match hazard {
+        Hazard::Drift => advice.environment.clock.as_ref()?.drift_ppm,
+        _ => user_amount(hazard, &advice.environment, &advice.variant),
+    }
+}
+
 /// The key under `[environment]` that states the amount of a hazard, if there is one.
 pub const fn environment_key(hazard: Hazard) -> Option<&'static str> {
-    match hazard {
-        Hazard::Pause => Some("pause"),
-        Hazard::Unreachable => Some("unreachable"),
-        Hazard::Failover => Some("failover"),
-        Hazard::ClockStep | Hazard::Drift => Some("clock"),
-        Hazard::LostReply | Hazard::Death => None,
-    }
+    HazardFacts::of(hazard).key
 }
 
 /// The properties whose violation still does harm when the resource checks writes with `gate`. Idempotency

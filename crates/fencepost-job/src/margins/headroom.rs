@@ -3,6 +3,7 @@
 use crate::missing::MissingFigure;
 use fencepost_explore::tolerance::amount;
 use fencepost_model::{Hazard, ToleratedAmount};
+use serde::{Deserialize, Serialize};
 
 /// The amount of a hazard that did no harm in simulation: nanoseconds, parts per million or a count.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,7 +35,8 @@ impl MeasuredTolerance {
 }
 
 /// The headroom of a lock for one hazard.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub enum Headroom {
     /// The headroom depends on a figure that the advice file leaves out.
     NotKnown(MissingFigure),
@@ -55,6 +57,27 @@ pub enum Headroom {
     Short(u64),
     /// Any amount of the hazard does harm.
     None,
+}
+
+impl Headroom {
+    /// Orders headroom from worst to best: 0 for too little, 1 for uncertain, 2 for sufficient.
+    pub(crate) const fn rank(self) -> u8 {
+        match self {
+            Headroom::Short(_) | Headroom::None | Headroom::BrokenAnyway => 0,
+            Headroom::NotPromised | Headroom::NotKnown(_) => 1,
+            Headroom::NotAsked | Headroom::NotTried | Headroom::Unlimited | Headroom::Left(_) => 2,
+        }
+    }
+
+    /// Orders headroom of the same rank.
+    pub(crate) fn size(self) -> i128 {
+        match self {
+            Headroom::None | Headroom::BrokenAnyway => i128::MIN,
+            Headroom::Short(by) => -i128::from(by),
+            Headroom::Left(left) => left.into(),
+            _ => i128::MAX,
+        }
+    }
 }
 
 /// Computes the headroom between the measured tolerance and the user's amount. `limit` is the tolerance

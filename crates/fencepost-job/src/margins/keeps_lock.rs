@@ -4,11 +4,11 @@
 //! and a leader usually exits.
 
 use super::hazard::{axes, largest_amount, user_amount};
+use super::hazard_result::HazardResult;
 use super::headroom::{Agreement, Headroom, MeasuredTolerance, headroom};
 use super::study::Study;
 use crate::changes::candidates::bisect;
 use crate::missing::{MissingFigure, is_renewed, is_set_to, lease_can_end_mid_work};
-use crate::views::advise::HazardResult;
 use fencepost_check::Timeline;
 use fencepost_explore::margin::Axis;
 use fencepost_explore::search::SearchTarget;

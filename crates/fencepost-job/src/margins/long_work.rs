@@ -53,7 +53,7 @@ pub(crate) fn long_work(study: &Study<'_>) -> Result<Option<LongWork>, String> {
     let stops = stops_at_deadline(advice);
     let is_first_accepted = matches!(advice.variant.gate, Gate::OncePerKey | Gate::IfVersion);
     let is_harmless = harm.is_none() && !stops && is_first_accepted;
-    Ok(Some(LongWork { hold, lease, stops, harm, is_harmless, cures: cures(advice, hold, lease) }))
+    Ok(Some(LongWork { hold, lease, stops, harm, is_harmless, cures: cures(study, hold, lease) }))
 }
 
 /// The time after which some cloud load balancers close an idle connection by default.
@@ -74,14 +74,16 @@ pub(crate) fn outlives_lease(advice: &Advice) -> bool {
 
 /// Suggests option changes that turn on renewal, then the smallest change that makes the lease long enough.
 /// An option of the server is suggested only if none of the client helps.
-fn cures(advice: &Advice, hold: Span, lease: Span) -> Vec<SuggestedChange> {
+fn cures(Study { advice, vocabulary, .. }: &Study<'_>, hold: Span, lease: Span) -> Vec<SuggestedChange> {
     let outlasts = |changes: &[SuggestedChange], hold: Span| {
-        let variant = with_changes(advice, changes).map(|changed| changed.variant);
+        let variant = with_changes(advice, changes, vocabulary).map(|changed| changed.variant);
         variant.is_some_and(|it| lease_of(&it).is_some_and(|lease| is_renewed(&it) || lease >= hold))
     };
     let mut cures = Vec::new();
     let third = Span::from_millis(lease.as_millis() / 3);
-    for (spec, now) in options(advice).into_iter().filter(|(spec, _)| !is_server_option(advice, spec.name)) {
+    for (spec, now) in
+        options(&advice.variant).into_iter().filter(|(spec, _)| !is_server_option(advice, spec.name))
+    {
         let values: Vec<SettingValue> = match (spec.kind, &now) {
             (SettingKind::Flag, SettingValue::Flag(is_on)) => vec![(!is_on).into()],
             // Leave a fixed lease out, or begin to renew in time.

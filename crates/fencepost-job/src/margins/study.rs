@@ -1,27 +1,38 @@
 //! Sets up the fault-free run of one lock, and measures its tolerance for each hazard.
 
 use super::hazard::{axes, blamed, harmful_properties, largest_amount, user_amount};
+use super::hazard_result::HazardResult;
 use super::headroom::{Agreement, Headroom, MeasuredTolerance, agreement, capped_at_formula, headroom};
 use super::long_work::LongWork;
 use super::simplified::{LONGEST_REPLICATED, on_one_member, with_rare_heartbeats, without_replicas};
 use super::takeover::{TakeOver, take_over};
 use crate::missing::{MissingFigure, has_replicas, is_set_to, lease_of, missing, span_of};
 use crate::scenarios::baseline::BaselineFigures;
-use crate::views::advise::{AdviseOptions, HazardResult};
 use fencepost_explore::margin::Axis;
 use fencepost_explore::search::SearchTarget;
-use fencepost_explore::tolerance::{Limit, Precision, Question, Search, Sizes, amount};
+use fencepost_explore::tolerance::{Limit, PlaceSample, Precision, Question, Search, Sizes, amount};
 use fencepost_model::{
-    ClaimContext, Commit, Distribution, Gate, Hazard, Plan, Quantity, SettingValue, Settings, Span,
-    Tolerance, ToleranceContext, ToleratedAmount, property_name,
+    ClaimContext, Commit, Distribution, Gate, Hazard, Plan, Quantity, SettingValue, Span, Tolerance,
+    ToleranceContext, ToleratedAmount, property_name,
 };
-use fencepost_scenario::{Advice, LeastTolerance, Scenario, Variant, parse};
+use fencepost_scenario::{Advice, LeastTolerance, Scenario, Variant, Vocabulary, parse};
+use fencepost_sim::Runtime;
 use fencepost_sweep::{Catalogue, Refused, StopFlag, threads};
 use std::collections::BTreeSet;
+use std::num::NonZero;
+
+#[derive(Clone, Copy, Debug)]
+pub struct AdviseOptions {
+    pub runtime: Runtime,
+    /// The number of threads; `None` for one per CPU.
+    pub jobs: Option<NonZero<usize>>,
+    pub places: PlaceSample,
+}
 
 /// A lock with its fault-free run, ready for hazards to be injected.
 pub(crate) struct Study<'a> {
     pub catalogue: &'a Catalogue,
+    pub vocabulary: Vocabulary,
     pub advice: Advice,
     pub options: AdviseOptions,
     pub stop: &'a StopFlag,
@@ -130,12 +141,18 @@ impl<'a> Study<'a> {
         let scenario = written(&advice)?;
         let alone = on_one_member(&advice).map(|advice| written(&advice)).transpose()?;
         let (is_deployed, failover) = (false, None);
-        Ok(Study { catalogue, advice, options, stop, calm, scenario, alone, is_deployed, failover })
-    }
-
-    /// Sets up the same lock with other settings and a new fault-free run. Fails if the settings are invalid.
-    pub fn with(&self, settings: Settings) -> Result<Study<'a>, Refused> {
-        Study::begin(self.catalogue, &self.advice.with_settings(settings), self.options, self.stop)
+        Ok(Study {
+            catalogue,
+            vocabulary,
+            advice,
+            options,
+            stop,
+            calm,
+            scenario,
+            alone,
+            is_deployed,
+            failover,
+        })
     }
 
     pub fn variant(&self) -> &Variant {
@@ -390,7 +407,7 @@ impl<'a> Study<'a> {
         // mid-work.
         let is_gated = self.variant().gate != Gate::None && limit == Some(ToleratedAmount::Everything);
         let is_settled = is_gated || limit == Some(ToleratedAmount::Nothing);
-        missing(&self.advice, &self.calm, hazard, is_settled).filter(|_| !is_known)
+        missing(&self.advice, hazard, is_settled).filter(|_| !is_known)
     }
 
     /// Kills the first holder at each injection point in turn, and checks the properties in `harm`.

@@ -1,48 +1,19 @@
 //! Finds the change of options that meets a floor, or restores the wanted headroom.
 
 use crate::changes::candidates::{Candidate, CandidateSearch, ChangeKind};
-use crate::changes::{SuggestedChange, is_server_option, with_changes};
-use crate::guard::hazards::meets_floor;
+use crate::changes::{Remedy, SuggestedChange, is_server_option, with_changes};
 use crate::margins::hazard::user_amount;
+use crate::margins::hazard_result::{HazardResult, meets_floor};
 use crate::margins::headroom::{Headroom, MeasuredTolerance};
 use crate::margins::keeps_lock::{self, Outage};
 use crate::margins::long_work::{long_work, outlives_lease};
 use crate::margins::simplified::with_rare_heartbeats;
 use crate::margins::study::Study;
 use crate::missing::{is_renewed, lease_of, span_of};
-use crate::views::advise::HazardResult;
 use fencepost_explore::tolerance::amount;
 use fencepost_model::{Gate, Hazard, Span, ToleratedAmount};
 use fencepost_scenario::{Advice, LeastTolerance};
 use fencepost_sweep::ReplayError;
-
-/// A change that restores the headroom for a hazard.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Remedy {
-    pub change: SuggestedChange,
-    /// Further options that have to change together with it.
-    pub along_with: Vec<SuggestedChange>,
-    /// The tolerance after the change; `None` if it is unlimited. For the holder's death, the longest wait.
-    pub tolerance: Option<u64>,
-    /// Whether simulation confirmed the change: with the new value, the hazard did no harm up to the required
-    /// tolerance.
-    pub confirmed: bool,
-    /// Whether the change aims at twice the user's amount, because the file names no headroom.
-    pub is_doubled: bool,
-    /// Whether it changes an option of the server, which the user may not own.
-    pub is_of_server: bool,
-    /// The other hazards for which the change takes needed tolerance away. Empty unless nothing else meets a floor.
-    pub weakens: Vec<Hazard>,
-    /// The new wait for a dead holder's lock, if the change makes it longer.
-    pub longer_takeover: Option<u64>,
-}
-
-impl Remedy {
-    /// All options that change.
-    pub fn changes(&self) -> Vec<SuggestedChange> {
-        [std::slice::from_ref(&self.change), &self.along_with].concat()
-    }
-}
 
 /// The number of candidates that are simulated before the search gives up.
 const ATTEMPTS: usize = 3;
@@ -216,7 +187,7 @@ impl Goal<'_> {
         harmful: &mut Option<(Candidate, u64)>,
     ) -> Option<Candidate> {
         let is_sufficient = |changes: &[SuggestedChange]| {
-            let changed = with_changes(self.advice, changes);
+            let changed = with_changes(self.advice, changes, &self.study.vocabulary);
             let is_of_program = changes.iter().any(SuggestedChange::is_of_program);
             let changed =
                 changed.filter(|it| is_of_program || it.variant.settings != self.advice.variant.settings);
@@ -230,8 +201,8 @@ impl Goal<'_> {
             is_sufficient: &is_sufficient,
         };
         search.of_kind(kind).into_iter().find(|changes| {
-            let is_harmless =
-                with_changes(self.advice, changes).is_some_and(|it| self.weakened(&it).is_empty());
+            let is_harmless = with_changes(self.advice, changes, &self.study.vocabulary)
+                .is_some_and(|it| self.weakened(&it).is_empty());
             if !is_harmless && harmful.is_none() {
                 *harmful = Some((changes.clone(), need));
             }
@@ -253,7 +224,9 @@ impl Goal<'_> {
     /// Simulates a change. `None` if the lock does not accept it.
     fn confirm(&mut self, changes: Candidate, need: u64) -> Result<Option<Remedy>, ReplayError> {
         let hazard = self.row.hazard;
-        let Some(changed) = with_changes(self.advice, &changes) else { return Ok(None) };
+        let Some(changed) = with_changes(self.advice, &changes, &self.study.vocabulary) else {
+            return Ok(None);
+        };
         let Study { catalogue, options, stop, .. } = *self.study;
         let Ok(study) = Study::begin(catalogue, &changed, options, stop) else { return Ok(None) };
         let (mut score, mut weakens) = (self.score(&changed, hazard), self.weakened(&changed));

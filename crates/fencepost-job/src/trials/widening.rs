@@ -3,9 +3,9 @@
 //! Each change is first tried on the worst run alone, which is cheap. A change can spare that run by chance, so only a
 //! whole search with it counts.
 
-use crate::answer::SearchedJob;
-use crate::changes::steps::Trials;
+use crate::changes::steps::Steps;
 use crate::margins::limits::GuardedHarm;
+use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
@@ -44,13 +44,13 @@ pub struct ShorterOutage {
 }
 
 pub(crate) struct Widener<'a> {
-    pub job: SearchedJob<'a>,
+    pub job: &'a SearchedJob<'a>,
     pub row: &'a JobRow,
 }
 
 impl Widener<'_> {
-    /// `None` if the column has no margin, or the search was stopped.
-    pub fn widening(&self, faults: FaultFamily) -> Option<Widening> {
+    /// Tries the `preferred` changes first. `None` if the column has no margin, or the search was stopped.
+    pub fn widening(&self, faults: FaultFamily, preferred: Vec<JobRow>) -> Option<Widening> {
         let cells = self.job.table.family(self.job.in_grid(self.row), faults);
         let cell = weakest(&Vec::from_iter(cells.into_iter().map(|(_, cell)| cell)), Harm::Data)?;
         let ((margin, _), plan) =
@@ -72,12 +72,12 @@ impl Widener<'_> {
             quick.filter(|it| self.job.what_if.repeat(self.row, it).is_some_and(|run| !is_spared(&run)));
         let plan = quick.as_ref().unwrap_or(plan);
         let vocabulary = self.job.what_if.catalogue.vocabulary();
-        let trials = Trials::of(self.row, &vocabulary);
-        let found =
-            self.first_that_helps(trials.for_margin(Span(margin.tolerated())), plan, is_spared, |changed| {
-                let tolerated = self.job.tolerated_by(changed, (faults, GuardedHarm::Data), is_wider)?;
-                Some(Widening { faults, changes: trials.changes(changed), tolerated })
-            });
+        let steps = Steps::of(self.row, &vocabulary);
+        let changes = [preferred, steps.for_margin(Span(margin.tolerated()))].concat();
+        let found = self.first_that_helps(changes, plan, is_spared, |changed| {
+            let tolerated = self.job.tolerated_by(changed, (faults, GuardedHarm::Data), is_wider)?;
+            Some(Widening { faults, changes: steps.changes(changed), tolerated })
+        });
         let unchanged =
             Widening { faults, changes: Vec::new(), tolerated: Tolerated::Margin(margin.clone()) };
         (!self.job.what_if.stop.is_raised()).then(|| found.unwrap_or(unchanged))
@@ -91,14 +91,14 @@ impl Widener<'_> {
         let wanted = if outage == Outage::Endless { Span::LONGEST } else { Span(length.0 / 10 * 9) };
         let is_shorter = |run: &RunResult| run.judgement.longest_outage < wanted;
         let vocabulary = self.job.what_if.catalogue.vocabulary();
-        let trials = Trials::of(self.row, &vocabulary);
-        let found = self.first_that_helps(trials.for_outage(*length), plan, is_shorter, |changed| {
+        let steps = Steps::of(self.row, &vocabulary);
+        let found = self.first_that_helps(steps.for_outage(*length), plan, is_shorter, |changed| {
             let outage = self
                 .job
                 .what_if
                 .outage(changed, JobScenario::of(scenario)?)
                 .filter(|it| *it < Outage::Lasts(wanted))?;
-            let (changes, narrowed) = (trials.changes(changed), self.narrowed_by(changed));
+            let (changes, narrowed) = (steps.changes(changed), self.narrowed_by(changed));
             Some(ShorterOutage { scenario: scenario.clone(), changes, outage, narrowed })
         });
         let unchanged =

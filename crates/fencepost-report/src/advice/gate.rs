@@ -2,7 +2,7 @@
 
 use super::changes::{Suggestion, suggestions};
 use super::words::KEEPS_LOCK;
-use super::{headline, named_rows, tolerance, words};
+use super::{hazard_name, headline, named_rows, tolerance, words};
 use crate::ci::annotation_at;
 use crate::formatting::escape_markdown;
 use fencepost_job::advise::{AdviceResult, HazardResult, MeasuredTolerance, amount};
@@ -100,7 +100,7 @@ fn name(shortfall: &HeadroomLoss) -> &'static str {
     if matches!(shortfall.why, HeadroomLossReason::LosesLock(_)) {
         KEEPS_LOCK
     } else {
-        shortfall.hazard.word()
+        hazard_name(shortfall.hazard)
     }
 }
 
@@ -108,7 +108,7 @@ fn tolerance_label(shortfall: &HeadroomLoss) -> String {
     match shortfall.hazard {
         _ if name(shortfall) == KEEPS_LOCK => "outage in which a holder keeps its lock".to_owned(),
         Hazard::Death => "free again after a death".to_owned(),
-        hazard => format!("safe {hazard}"),
+        hazard => format!("safe {}", hazard_name(hazard)),
     }
 }
 

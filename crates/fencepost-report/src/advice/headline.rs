@@ -228,9 +228,9 @@ fn lacks_user_amount(row: &HazardResult) -> bool {
 pub(crate) fn noun(hazard: Hazard) -> &'static str {
     match hazard {
         Hazard::Pause => "pause",
-        Hazard::Unreachable => "store outage",
+        Hazard::Unreachable => "partition from the servers",
         Hazard::Failover => "failover or restart of the store",
-        Hazard::ClockStep => "clock step",
+        Hazard::ClockStep => "clock skew",
         Hazard::Drift => "clock drift",
         Hazard::LostReply => "lost reply",
         Hazard::Death => "death of a holder",

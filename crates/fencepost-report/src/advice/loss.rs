@@ -1,6 +1,6 @@
 //! Formats how often the lock may fail, estimated from the user's own figures.
 
-use super::{AdviceResult, INDENT, words};
+use super::{AdviceResult, INDENT, hazard_name, words};
 use crate::formatting::{decimal, thousands};
 use crate::width::hanging;
 use fencepost_job::advise::{ExpectedLoss, HazardFrequency};
@@ -17,7 +17,7 @@ pub(super) fn describe(advised: &AdviceResult) -> String {
     }
     let mut text = "\nHow often this may happen (assuming faults are as likely under the lock)\n".to_owned();
     for loss in &advised.losses {
-        let _ = writeln!(text, "  {:<12} {}", loss.hazard.word(), hanging(&sentence(loss), INDENT));
+        let _ = writeln!(text, "  {:<12} {}", hazard_name(loss.hazard), hanging(&sentence(loss), INDENT));
     }
     text
 }

@@ -1,5 +1,6 @@
 //! Formats a table that shows how a lock's tolerance changes with one or two of its options.
 
+use super::hazard_name;
 use super::words::hazard_amount;
 use fencepost_job::advise::{ToleranceCell, ToleranceMap};
 use fencepost_model::{Span, ToleratedAmount};
@@ -9,7 +10,7 @@ use std::fmt::Write;
 /// that failed in simulation at the hazard size that the user stated.
 pub fn map(map: &ToleranceMap) -> String {
     let hazard = map.hazard;
-    let mut text = format!("{hazard}: what the lock tolerates by the formula");
+    let mut text = format!("{}: what the lock tolerates by the formula", hazard_name(hazard));
     if let Some(user_amount) = map.user_amount {
         let _ =
             write!(text, "; ✗ where the search found harm at yours, {}", hazard_amount(hazard, user_amount));

@@ -27,7 +27,7 @@ pub use headline::headline;
 pub(crate) use headline::noun;
 pub use map::map;
 pub use page::{PageExtras, page};
-pub(crate) use words::hazard_amount;
+pub(crate) use words::{hazard_amount, hazard_name, headroom_in_words};
 pub use words::{headroom, tolerance};
 
 /// Formats the advice for the terminal: the answer, the table, what to change, and what was assumed.
@@ -53,7 +53,7 @@ pub fn describe(advice: &Advice, advised: &AdviceResult) -> String {
     if advised.stopped {
         let rest = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
         let rest = rest.filter(|hazard| advised.rows.iter().all(|row| row.hazard != *hazard));
-        let rest: Vec<&str> = rest.map(Hazard::word).collect();
+        let rest: Vec<&str> = rest.map(hazard_name).collect();
         let _ = writeln!(text, "\nStopped before it was done; not tried: {}", rest.join(", "));
     }
     text
@@ -77,7 +77,7 @@ const INDENT: usize = 15;
 
 /// The rows of the table with their names: the hazards, and then the outage in which a holder keeps its lock.
 fn named_rows(advised: &AdviceResult) -> impl Iterator<Item = (&'static str, &HazardResult)> {
-    let hazards = advised.rows.iter().map(|row| (row.hazard.word(), row));
+    let hazards = advised.rows.iter().map(|row| (hazard_name(row.hazard), row));
     hazards.chain(advised.keeps_lock.iter().map(|row| (KEEPS_LOCK, row)))
 }
 

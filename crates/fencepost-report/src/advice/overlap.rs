@@ -1,9 +1,8 @@
 //! Says for how long two owners may hold the lock at once.
 
-use super::{AdviceResult, INDENT, words};
+use super::{AdviceResult, INDENT, hazard_name, words};
 use crate::width::hanging;
 use fencepost_job::advise::TwoHolders;
-use fencepost_model::Hazard;
 use fencepost_scenario::Advice;
 
 pub(super) const HEADING: &str = "How long two may hold the lock at once";
@@ -27,7 +26,7 @@ pub(super) fn causes(advice: &Advice, advised: &AdviceResult) -> Vec<(&'static s
                 format!("until the first holder {end}; give `{key}` for a figure")
             }
         };
-        (it.hazard.map_or("long work", Hazard::word), text)
+        (it.hazard.map_or("long work", hazard_name), text)
     };
     advised.two_holders(advice).into_iter().map(cause).collect()
 }

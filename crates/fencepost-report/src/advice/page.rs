@@ -2,8 +2,8 @@
 
 use super::words::{KEEPS_LOCK, KEEPS_LOCK_MEANING};
 use super::{
-    changes, gate, headline, headroom, log_summaries, loss, map, named_rows, notes, overlap, tolerance,
-    usage, words,
+    changes, gate, hazard_name, headline, headroom, log_summaries, loss, map, named_rows, notes, overlap,
+    tolerance, usage, words,
 };
 use crate::page::{document, format};
 use crate::replay::{first_screen, narrative_of};
@@ -168,14 +168,14 @@ fn derivation(advised: &AdviceResult) -> Markup {
 fn losses(advised: &AdviceResult) -> Markup {
     html! {
         p { "How often this may happen to you, if pauses are as likely while the lock is held as at other times." }
-        dl.words { @for one in &advised.losses { dt { (one.hazard.word()) } dd { (loss::sentence(one)) } } }
+        dl.words { @for one in &advised.losses { dt { (hazard_name(one.hazard)) } dd { (loss::sentence(one)) } } }
     }
 }
 
 fn tolerance_map(map: &ToleranceMap) -> Markup {
     let (across, values) = &map.across;
     html! {
-        p { "What the lock tolerates of " (map.hazard.word()) " by the formula; ✗ where the search found harm at "
+        p { "What the lock tolerates of " (hazard_name(map.hazard)) " by the formula; ✗ where the search found harm at "
         "your own amount." }
         div.scroll { table {
             thead { tr {

@@ -2,6 +2,7 @@
 
 use super::{Agreement, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance, Span};
 use crate::formatting::{counted, roughly};
+use fencepost_job::HazardFacts;
 use fencepost_job::advise::{MissingFigure, environment_key};
 
 /// Formats a fault size in the unit that `axis` uses: a duration, a drift or a count.
@@ -92,18 +93,26 @@ pub fn tolerance(row: &HazardResult) -> String {
 /// Says by how much the lock's tolerance exceeds the user's hazard, or which input is missing to compute
 /// that.
 pub fn headroom(row: &HazardResult) -> String {
-    match row.headroom {
+    headroom_in_words(row.hazard, row.headroom)
+}
+
+pub(crate) fn headroom_in_words(hazard: Hazard, headroom: Headroom) -> String {
+    match headroom {
         Headroom::NotKnown(MissingFigure::Holds) => "give `holds`".to_owned(),
         Headroom::NotKnown(MissingFigure::Deployment) => "describe your store".to_owned(),
         Headroom::BrokenAnyway => "broken with no fault".to_owned(),
         Headroom::NotAsked => {
-            environment_key(row.hazard).map_or_else(|| "-".to_owned(), |key| format!("give `{key}`"))
+            environment_key(hazard).map_or_else(|| "-".to_owned(), |key| format!("give `{key}`"))
         }
         Headroom::NotTried => "does not apply".to_owned(),
         Headroom::Unlimited => "enough".to_owned(),
         Headroom::NotPromised => "not guaranteed".to_owned(),
-        Headroom::Left(left) => format!("{} left", value(row.axis, left)),
-        Headroom::Short(by) => format!("{} too little", value(row.axis, by)),
+        Headroom::Left(left) => format!("{} left", hazard_amount(hazard, left)),
+        Headroom::Short(by) => format!("{} too little", hazard_amount(hazard, by)),
         Headroom::None => "none".to_owned(),
     }
+}
+
+pub(crate) fn hazard_name(hazard: Hazard) -> &'static str {
+    HazardFacts::of(hazard).name
 }

@@ -1,11 +1,11 @@
 //! Names the harms that the short grid leaves out because they are not damage to the data.
 
 use super::margin;
-use super::safety::unsafe_harms;
 use super::settings::without_twins;
 use super::short::{OtherHarm, ShortCell, ShortGrid};
 use crate::formatting::{distinct, list};
 use fencepost_explore::grid::{FaultFamily, GridLock, Harm, Outage};
+use fencepost_job::unsafe_harms;
 use fencepost_model::property_name::EXCLUSIVE_GRANT;
 use fencepost_sweep::store::is_longer_outage;
 

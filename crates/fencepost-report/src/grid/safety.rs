@@ -3,47 +3,12 @@
 use super::words::some_of;
 use crate::formatting::{counted, thousands};
 use fencepost_explore::grid::{Doubt, Failure, GridLock, GridTable, Harm, LockTotal};
-use fencepost_model::{Gate, Standing};
-
-/// The answer for one lock, in all scenarios of its table.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Safety {
-    Safe,
-    NotSafe(Harm),
-    NotKnown,
-}
-
-/// The harm that puts data at risk behind this gate. Two holders are harmless only behind a gate, and wrong tokens only
-/// if no gate relies on them.
-pub(crate) fn risk_behind(gate: Gate) -> Harm {
-    match gate {
-        Gate::None => Harm::Exclusion,
-        _ if gate.needs_tokens() => Harm::Fencing,
-        _ => Harm::Data,
-    }
-}
-
-/// Damage, and the harm that leads to it with this lock.
-pub(super) fn unsafe_harms(lock: &GridLock) -> [Harm; 2] {
-    [Harm::Data, risk_behind(Gate::of(&lock.head.gate).unwrap_or_default())]
-}
+use fencepost_job::Safety;
+use fencepost_model::Standing;
 
 /// Whether a lock got stuck, and no fault beyond its assumptions explains that.
 pub(crate) fn is_stall(failure: &Failure) -> bool {
     failure.harm == Harm::Progress && !matches!(failure.violation.standing, Standing::Outside(_))
-}
-
-impl Safety {
-    pub fn of(table: &GridTable, lock: &GridLock) -> Safety {
-        let [_, guard] = unsafe_harms(lock);
-        let is_broken = |harm: &Harm| matches!(lock.total(*harm), LockTotal::Broke(_));
-        let has_faults = table.columns.iter().any(|column| !column.faults.is_empty());
-        match [Harm::Data, guard].into_iter().find(is_broken) {
-            Some(harm) => Safety::NotSafe(harm),
-            None if has_faults && lock.total(guard) == LockTotal::Held => Safety::Safe,
-            None => Safety::NotKnown,
-        }
-    }
 }
 
 /// The result of a whole run in a headline and a few sentences.

@@ -3,7 +3,7 @@
 //! Each of its cells is the worst of some cells of the full grid. Its count and its size are about damaged data alone.
 
 use super::margin;
-use super::safety::{is_stall, unsafe_harms};
+use super::safety::is_stall;
 use super::settings::without_twins;
 use super::words::Tone;
 use crate::assumption_cure::fault_and_cure;
@@ -11,6 +11,7 @@ use crate::formatting::{distinct, either};
 use fencepost_explore::grid::{
     Cell, CellVerdict, Doubt, FaultFamily, GridLock, GridTable, Harm, Outage, weakest,
 };
+use fencepost_job::unsafe_harms;
 use fencepost_sweep::store::StoredMargin;
 
 pub(crate) const QUESTION: &str = "Which faults can damage the data?";

@@ -72,7 +72,8 @@ impl LoadedRun {
         let (head, cases, stories) = (stored.head.clone(), stored.cases()?, stored.stories()?);
         let (rows, missing, torn) = (whole.rows, whole.missing, whole.torn);
         let grid = Grid::of(&head, &rows, harms);
-        Ok(LoadedRun { head, rows, missing, torn, measured, cases, stories, grid, answer: stored.answer()? })
+        let answer = grid.main_table().map(|table| JobAnswer::stored(stored, table)).transpose()?.flatten();
+        Ok(LoadedRun { head, rows, missing, torn, measured, cases, stories, grid, answer })
     }
 
     /// The verdict on a job file; `None` if the run has none.

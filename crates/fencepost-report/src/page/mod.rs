@@ -30,7 +30,7 @@ pub use contention::{CrowdSeries, contention_page};
 pub use data_sheets::DataSheets;
 pub use decision::decision;
 pub use loaded_run::LoadedRun;
-pub use short_answer::{answer_line, short_answer, story_command};
+pub use short_answer::{Verdict, after_table, answer_line, job_table, short_answer, story_command};
 pub use summary::{job_summary, summary};
 
 use contest::Contest;

@@ -10,10 +10,10 @@ use super::cost::{GrantCost, RecoveryTimes};
 use super::data_sheets::DataSheets;
 use super::format::{either, list, rounded, time};
 use crate::formatting::distinct;
-use crate::grid::safety::{Safety, evidence, extent, gap, is_stall};
+use crate::grid::safety::{evidence, extent, gap, is_stall};
 use fencepost_check::measure::{Death, Victim};
 use fencepost_explore::grid::{Cell, Doubt, GridLock, GridTable, Harm};
-use fencepost_model::compat::LOCKS;
+use fencepost_job::{Safety, breaks_a_promise, fails_by_itself, is_for_production};
 use fencepost_model::property_name::{self, OPERATION_PROPERTIES};
 use fencepost_model::{Assumption, FaultImpact, FaultKind, Gate};
 use fencepost_sweep::StandingKind;
@@ -84,9 +84,6 @@ _ if records.iter().all(|record| record.fails_by_itself) => "every lock fails ev
 /// 5.5, says the Javadoc of Spring Integration's package `org.springframework.integration.hazelcast.lock`.
 const NOT_FREE: [&str; 2] = ["raft", "dynamodb"];
 
-/// Locks that only show how something works or fails. There is no product to run.
-const NOT_FOR_PRODUCTION: [&str; 5] = ["paxos", "naive-quorum", "none", "always", "never"];
-
 const ALTERNATIVES: usize = 3;
 
 /// A lock counts as recovering fast if it takes at most this many times as long as the fastest. The factor is large
@@ -127,10 +124,7 @@ impl<'a> LockResults<'a> {
         let (sheet, table) =
             (sheets.lock(&one.head.lock), contest.table.expect("a contestant is in the table"));
         let safety = Safety::of(table, one.lock);
-        let mut calm =
-            one.lock.cells.iter().zip(&table.columns).filter(|(_, column)| column.faults.is_empty());
-        let fails_by_itself = calm
-            .any(|(cell, _)| cell.iter().flat_map(|it| &it.failures).any(|it| it.harm <= Harm::Exclusion));
+        let fails_by_itself = fails_by_itself(table, one.lock);
         LockResults {
             fails_by_itself,
             name: one.name,
@@ -189,20 +183,14 @@ impl<'a> LockResults<'a> {
     }
 }
 
-pub fn is_for_production(lock: &str) -> bool {
-    !NOT_FOR_PRODUCTION.contains(&LOCKS.current(lock))
-}
-
 fn is_sound(lock: &GridLock) -> bool {
     // Progress may fail in a few runs by chance, so 2 % are allowed.
     let stalls: u64 = lock.failures(Harm::Progress).filter(|it| is_stall(it)).map(|it| it.runs).sum();
     let gets_stuck = stalls * 50 > lock.runs();
     let has_run = lock.cells.iter().all(|cell| cell.as_ref().is_some_and(|cell| cell.runs > 0));
-    let is_broken =
-        Harm::all().flat_map(|harm| lock.failures(harm)).any(|failure| failure.is_inside_claims());
     let lacks_verdict = |cell: &Cell| matches!(cell.doubt, Some(Doubt::Unclear(_) | Doubt::NoTarget));
     let has_verdict = !lock.cells.iter().flatten().all(lacks_verdict);
-    has_run && has_verdict && lock.varying.is_empty() && !gets_stuck && !is_broken
+    has_run && has_verdict && lock.varying.is_empty() && !gets_stuck && !breaks_a_promise(lock)
 }
 
 /// The lock to recommend for a requirement, followed by its alternatives. Empty if no lock qualifies.

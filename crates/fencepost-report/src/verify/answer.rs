@@ -3,9 +3,9 @@
 use super::limit::{LimitReport, worst_first};
 use super::promise::PromiseReport;
 use crate::formatting::{as_set, counted, list};
-use crate::grid::safety::Safety;
 use crate::sentence;
 use fencepost_explore::harm_rank;
+use fencepost_job::Safety;
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, PROGRESS, SEEN_BY_CALLERS};
 use fencepost_model::{Assumption, FaultKind, Gate, Offer, ServerReport, Span};
 use fencepost_scenario::{FENCED, Variant};

@@ -3,8 +3,9 @@
 use super::answer::LockAnswer;
 use super::limit::LimitReport;
 use crate::formatting::{counted, distinct, list};
-use crate::grid::safety::{Safety, deed, risk_behind};
+use crate::grid::safety::deed;
 use crate::grid::words::some_of;
+use fencepost_job::{Safety, risk_behind};
 use fencepost_model::Assumption;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_sweep::Harm;

@@ -4,9 +4,9 @@ use super::answer::LockAnswer;
 use super::limit::{LIMITS, LimitReport};
 use super::promise::PromiseReport;
 use crate::formatting::list;
-use crate::grid::safety::Safety;
 use crate::inert::visible;
 use crate::page::{document, format};
+use fencepost_job::Safety;
 use fencepost_sweep::Harm;
 use maud::{Markup, PreEscaped, html};
 

@@ -5,10 +5,10 @@ use super::facts::Facts;
 use super::limit::{LIMITS, LimitReport, limit_letters};
 use super::promise::PromiseReport;
 use crate::formatting::list;
-use crate::grid::safety::Safety;
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
 use anstyle::Style;
+use fencepost_job::Safety;
 
 const MARGIN: &str = "          ";
 

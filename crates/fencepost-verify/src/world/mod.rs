@@ -67,7 +67,7 @@ impl World {
         number: u64,
     ) -> World {
         let usual = |conditions| (WorldKind::Protocol, subject.has_usual_promises, conditions);
-        let (kind, is_meant_tame, conditions) = match number {
+        let (kind, is_meant_tame, mut conditions) = match number {
             REHEARSAL => (WorldKind::Protocol, false, Rehearsal::conditions(subject, vocabulary)),
             _ if aims_at_protocol(subject, rehearsal, number) => {
                 usual(protocol::draw(subject, rehearsal, vocabulary, number))
@@ -78,6 +78,9 @@ impl World {
             }
         };
         let needs_order = kind == WorldKind::Comeback && subject.tolerates.is_none();
+        if let Some(timeout) = subject.job.write_timeout {
+            conditions.workload.resource_timeout = timeout;
+        }
         let mut scenario = conditions.around(alone);
         // The systematic search makes its plans from the scenario.
         scenario.limit_steps(steps_of_a_run(subject));

@@ -238,15 +238,21 @@ fn hazard_of(word: &str) -> Result<Hazard, Refused> {
 }
 
 /// Reads an advice file, or a job file that has one lock.
-pub(super) fn read(catalogue: &Catalogue, path: &Path) -> Result<Advice, Refused> {
-    let LoadedJob { mut file, notes, .. } = LoadedJob::read(catalogue, path)?;
+fn read(catalogue: &Catalogue, path: &Path) -> Result<Advice, Refused> {
+    Ok(read_job(catalogue, path)?.file.locks.remove(0).advice)
+}
+
+/// Fails if the file has several locks.
+pub(super) fn read_job(catalogue: &Catalogue, path: &Path) -> Result<LoadedJob, Refused> {
+    let job = LoadedJob::read(catalogue, path)?;
+    let LoadedJob { file, notes, .. } = &job;
     if file.locks.len() > 1 {
         return Err(for_compare(path, "several locks"));
     }
     let unused =
         file.job.write_timeout.map(|_| "only `fencepost compare` uses `job.write-timeout`".to_owned());
     notes.iter().chain(&unused).for_each(|note| print_stderr(&format!("note: {note}\n")));
-    Ok(file.locks.remove(0).advice)
+    Ok(job)
 }
 
 fn for_compare(path: &Path, what: &str) -> Refused {

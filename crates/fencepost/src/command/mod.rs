@@ -26,6 +26,7 @@ pub(crate) mod run;
 mod schema;
 pub(crate) mod shared_args;
 mod shrink;
+mod storage;
 #[cfg(feature = "full")]
 pub(crate) mod survey;
 #[cfg(feature = "full")]
@@ -60,8 +61,10 @@ pub(crate) enum Command {
     /// Find how large a fault the lock tolerates
     Margin(margin::MarginArgs),
     /// Check your lock's settings against your pauses and outages
+    #[command(hide = true)]
     Advise(advise::AdviseArgs),
     /// Compare changes that could make your lock safe
+    #[command(hide = true)]
     Remedies(remedies::RemediesArgs),
     /// Find the limits of your lock and a fix, or guard them in CI
     Compare(compare::CompareArgs),

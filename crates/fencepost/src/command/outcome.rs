@@ -1,17 +1,18 @@
 //! Writes the optional reports on finished runs: JUnit, GitHub annotations, and a comparison with stored
 //! results.
 
+use super::index;
 use crate::output::{print_data, print_stderr};
-use crate::output_file::{check_writable, save};
+use crate::output_file::{check_writable, save, save_and_say};
 use fencepost_explore::grid::Grid;
 use fencepost_job::file::keys::line_of_setting;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::markdown;
-use fencepost_report::page::LoadedRun;
+use fencepost_report::page::{DataSheets, LoadedRun, page};
 use fencepost_report::stored::missing_runs;
-use fencepost_report::{ci, comparison};
+use fencepost_report::{ci, comparison, json};
 use fencepost_sweep::store::{Comparison, StoredRow, StoredSweep, find};
-use fencepost_sweep::{Partition, Refused, TextFile};
+use fencepost_sweep::{Catalogue, NotRepeated, Partition, Refused, Row, RunEvent, Summary, TextFile};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -137,5 +138,34 @@ pub(super) fn append_to_job_summary(text: &str) {
     let file = OpenOptions::new().append(true).create(true).open(&path);
     if let Err(error) = file.and_then(|mut file| file.write_all(text.as_bytes())) {
         print_stderr(&format!("note: `{}` cannot be written: {error}\n", Path::new(&path).display()));
+    }
+}
+
+pub(super) fn write_page(
+    catalogue: &Catalogue,
+    loaded: &LoadedRun,
+    against: Option<&LoadedRun>,
+    path: &Path,
+) -> Result<(), Refused> {
+    let sheets = DataSheets::of(catalogue, &index(catalogue)?, &loaded.head);
+    save_and_say("Report   ", path, &page(loaded, &sheets, against))
+}
+
+/// The results of the random runs.
+#[derive(Default)]
+pub(super) struct SweepResults {
+    pub rows: Vec<Row>,
+    pub not_repeated: Vec<NotRepeated>,
+    pub summary: Summary,
+}
+
+impl SweepResults {
+    /// Prints the events of JSON that have waited for the verdict.
+    pub fn print_judged_rows(self, verdict: &RunVerdict<'_>) {
+        let rows = self.rows.into_iter().zip(verdict.rows);
+        let rows = rows
+            .map(|(row, judged)| RunEvent::Row(Box::new(Row { status: verdict.status_of(judged), ..row })));
+        let events = rows.chain(self.not_repeated.into_iter().map(RunEvent::NotRepeated));
+        events.filter_map(|event| json::line(&event)).for_each(|line| print_data(&line));
     }
 }

@@ -1,7 +1,7 @@
 //! Estimates yearly losses from the user's own figures: how often a hazard exceeds the tolerance while the
 //! lock is held. Failure rates of simulated runs are not used.
 
-use super::HazardResult;
+use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::MeasuredTolerance;
 use fencepost_explore::margin::Axis;
 use fencepost_model::{Distribution, Hazard, Span};

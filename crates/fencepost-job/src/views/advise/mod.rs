@@ -9,14 +9,14 @@ pub(crate) mod proposal;
 pub(crate) mod tolerance_map;
 mod unused;
 
-pub use crate::changes::SuggestedChange;
+pub use crate::changes::{Remedy, SuggestedChange};
 pub use crate::margins::hazard::environment_key;
+pub use crate::margins::hazard_result::HazardResult;
 pub use crate::margins::headroom::{Agreement, Headroom, MeasuredTolerance};
 pub use crate::margins::long_work::{LongWork, may_idle_out};
-pub use crate::margins::study::{HazardOutcome, ToleranceDoubt};
+pub use crate::margins::study::{AdviseOptions, HazardOutcome, ToleranceDoubt};
 pub use crate::missing::{MissingFigure, deployment};
 pub use crate::scenarios::baseline::BaselineFigures;
-pub use crate::trials::restore::Remedy;
 pub use fencepost_explore::tolerance::{PlaceSample, amount};
 pub use losses::{ExpectedLoss, HazardFrequency};
 pub use overlap::TwoHolders;
@@ -27,12 +27,9 @@ use crate::margins::keeps_lock;
 use crate::margins::long_work::long_work;
 use crate::margins::study::Study;
 use crate::trials::restore::Goal;
-use fencepost_explore::margin::{Axis, FailingRun};
 use fencepost_model::{Hazard, Tolerance, UnusedValue};
 use fencepost_scenario::{Advice, Scenario};
-use fencepost_sim::Runtime;
 use fencepost_sweep::{Catalogue, ReplayError, StopFlag};
-use std::num::NonZero;
 
 /// The tolerance and the headroom of one lock for every hazard.
 pub struct AdviceResult {
@@ -54,51 +51,6 @@ pub struct AdviceResult {
     pub unused: Vec<UnusedValue>,
     pub runs: u64,
     pub stopped: bool,
-}
-
-/// The result for one hazard.
-#[derive(Clone, Debug)]
-pub struct HazardResult {
-    pub hazard: Hazard,
-    /// The quantity in which the hazard is measured; `None` for the holder's death.
-    pub axis: Option<Axis>,
-    /// The tolerance according to the lock's formula, with its derivation.
-    pub formula: Option<Tolerance>,
-    /// The tolerance that the search found.
-    pub searched: MeasuredTolerance,
-    /// The tolerance to report: the smaller of the one from the lock's formula and the one that the search
-    /// found.
-    pub measured: MeasuredTolerance,
-    pub agreement: Agreement,
-    /// The user's own amount of the hazard, if the file gives one.
-    pub user_amount: Option<u64>,
-    /// The headroom: the tolerance minus the user's amount.
-    pub headroom: Headroom,
-    /// The number of points in the fault-free run at which the hazard was injected.
-    pub placements: usize,
-    /// The property that breaks first, and a run that shows it.
-    pub failing_run: Option<(&'static str, FailingRun)>,
-    /// The change of an option that restores the wanted headroom.
-    pub remedy: Option<Remedy>,
-}
-
-impl HazardResult {
-    /// A result with nothing measured yet.
-    pub(crate) fn untried(hazard: Hazard, axis: Option<Axis>) -> HazardResult {
-        HazardResult {
-            hazard,
-            axis,
-            formula: None,
-            searched: MeasuredTolerance::NotTried,
-            measured: MeasuredTolerance::NotTried,
-            agreement: Agreement::NoFormula,
-            user_amount: None,
-            headroom: Headroom::NotTried,
-            placements: 0,
-            failing_run: None,
-            remedy: None,
-        }
-    }
 }
 
 impl AdviceResult {
@@ -151,14 +103,6 @@ impl AdviceResult {
     }
 }
 
-#[derive(Clone, Copy, Debug)]
-pub struct AdviseOptions {
-    pub runtime: Runtime,
-    /// The number of threads; `None` for one per CPU.
-    pub jobs: Option<NonZero<usize>>,
-    pub places: PlaceSample,
-}
-
 /// Computes the tolerance for a hazard from the lock's formula, without simulating. `None` if there is no
 /// formula.
 pub fn formula(
@@ -180,10 +124,20 @@ pub fn advise(
     stop: &StopFlag,
     on_progress: &mut dyn FnMut(Hazard),
 ) -> Result<AdviceResult, ReplayError> {
-    let study = Study::begin(catalogue, advice, options, stop)?;
+    advise_on(Study::begin(catalogue, advice, options, stop)?, advice, &|_| true, on_progress)
+}
+
+/// Like [`advise`], for the wanted hazards alone.
+pub(crate) fn advise_on(
+    study: Study<'_>,
+    advice: &Advice,
+    is_wanted: &dyn Fn(Hazard) -> bool,
+    on_progress: &mut dyn FnMut(Hazard),
+) -> Result<AdviceResult, ReplayError> {
+    let stop = study.stop;
     let long_work = long_work(&study).map_err(ReplayError::Internal)?;
     let (mut rows, mut runs) = (Vec::new(), 0);
-    for (hazard, ..) in Hazard::ALL {
+    for (hazard, ..) in Hazard::ALL.iter().filter(|(hazard, ..)| is_wanted(*hazard)) {
         on_progress(*hazard);
         let (row, made) = study.row(*hazard, long_work.as_ref()).map_err(ReplayError::Internal)?;
         if stop.is_raised() {
@@ -199,7 +153,8 @@ pub fn advise(
     for row in &mut rows {
         row.remedy = remedy(row, None)?;
     }
-    let kept = (long_work.is_none() && !stop.is_raised()).then(|| keeps_lock::measure(&study));
+    let may_keep_lock = is_wanted(Hazard::Unreachable) && long_work.is_none();
+    let kept = (may_keep_lock && !stop.is_raised()).then(|| keeps_lock::measure(&study));
     let mut keeps_lock = None;
     if let Some(kept) =
         kept.transpose().map_err(ReplayError::Internal)?.flatten().filter(|_| !stop.is_raised())

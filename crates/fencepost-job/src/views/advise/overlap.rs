@@ -1,6 +1,7 @@
 //! Calculates for how long two owners may hold the lock at once.
 
-use super::{AdviceResult, HazardResult};
+use super::AdviceResult;
+use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::{Headroom, MeasuredTolerance};
 use crate::missing::{is_renewed, is_set_to, lease_of, stops_at_deadline};
 use fencepost_explore::margin::Axis;

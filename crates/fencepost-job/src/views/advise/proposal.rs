@@ -1,7 +1,8 @@
 //! Merges the changes that single hazards call for into the list that the user sees.
 
-use super::{AdviceResult, HazardResult};
+use super::AdviceResult;
 use crate::changes::SuggestedChange;
+use crate::margins::hazard_result::HazardResult;
 use fencepost_model::{SettingValue, Span};
 
 /// Options that change together, and what that is good for.

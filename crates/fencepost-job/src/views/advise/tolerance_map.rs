@@ -1,10 +1,9 @@
 //! Computes a map of the tolerance for a hazard, over the values of one or two options.
 
-use super::AdviseOptions;
-use crate::changes::{TimeOption, time_options, with_option};
+use crate::changes::{SuggestedChange, TimeOption, time_options, with_changes};
 use crate::margins::hazard;
-use crate::margins::study::Study;
-use fencepost_model::{Hazard, Settings, Span, ToleratedAmount};
+use crate::margins::study::{AdviseOptions, Study};
+use fencepost_model::{Hazard, Span, ToleratedAmount};
 use fencepost_scenario::Advice;
 use fencepost_sweep::{Catalogue, Refused, ReplayError, StopFlag};
 
@@ -51,31 +50,34 @@ pub fn sweep(
     stop: &StopFlag,
 ) -> Result<ToleranceMap, ReplayError> {
     let study = Study::begin(catalogue, advice, how, stop)?;
-    let time_options = time_options(advice);
+    let time_options = time_options(&advice.variant);
     let find = |name: &str| {
         time_options.iter().find(|option| option.name == name).ok_or_else(|| unknown(name, &time_options))
     };
-    let with_values = |option: &TimeOption| (option.name.clone(), values(option));
-    let across = with_values(find(options[0])?);
-    let down = options.get(1).map(|name| find(name).map(with_values)).transpose()?;
-    let rows = match &down {
-        Some((name, values)) => values.iter().map(|value| Some((name.as_str(), *value))).collect(),
-        None => vec![None],
+    let across = find(options[0])?;
+    let down = options.get(1).map(|name| find(name)).transpose()?;
+    let changes = |option: &TimeOption| {
+        Vec::from_iter(
+            values(option).into_iter().map(|then| SuggestedChange::of(&option.name, option.now, then)),
+        )
     };
+    let rows = down.map_or(vec![None], |option| changes(option).into_iter().map(Some).collect());
     let mut cells = Vec::new();
     for row in rows {
         let mut line = Vec::new();
-        for value in &across.1 {
-            let settings = with(advice, [(across.0.as_str(), *value)].into_iter().chain(row));
+        for change in changes(across) {
+            let both = Vec::from_iter([change].into_iter().chain(row.clone()));
+            let changed = with_changes(advice, &both, &study.vocabulary);
             // Treat settings that the lock rejects as an invalid combination, too.
-            let study = settings.and_then(|settings| study.with(settings).ok());
+            let study = changed.and_then(|changed| Study::begin(catalogue, &changed, how, stop).ok());
             let cell = study.map_or(Ok(ToleranceCell::Misfit), |study| cell(&study, hazard));
             line.push(cell.map_err(ReplayError::Internal)?);
         }
         cells.push(line);
     }
     let user_amount = hazard::user_amount(hazard, &advice.environment, &advice.variant);
-    Ok(ToleranceMap { hazard, user_amount, across, down, cells })
+    let with_values = |option: &TimeOption| (option.name.clone(), values(option));
+    Ok(ToleranceMap { hazard, user_amount, across: with_values(across), down: down.map(with_values), cells })
 }
 
 fn unknown(name: &str, time_options: &[TimeOption]) -> Refused {
@@ -98,20 +100,6 @@ fn values(option: &TimeOption) -> Vec<Span> {
     }
     all.dedup();
     all
-}
-
-/// The lock's settings after these options are set to these values, in order.
-fn with<'a>(advice: &Advice, changes: impl Iterator<Item = (&'a str, Span)>) -> Option<Settings> {
-    let mut settings = advice.variant.settings.clone();
-    for (option, value) in changes {
-        let alone = with_option(advice, option, value.into())?;
-        for (name, value) in
-            alone.iter().filter(|(name, value)| advice.variant.settings.get(name) != Some(value))
-        {
-            settings.set(name, value.clone());
-        }
-    }
-    Some(settings)
 }
 
 fn cell(study: &Study<'_>, hazard: Hazard) -> Result<ToleranceCell, String> {

@@ -1,12 +1,12 @@
 //! Lists the candidate remedies for a lock that fails. Each changes one thing, such as an option or the gate.
 
-use crate::changes::candidates::curing_gates;
+use crate::changes::cures::curing_gates;
 use crate::changes::{DURABLE, SuggestedChange, with_changes};
 use crate::missing::{deployment, is_set_to, span_of};
 use crate::views::advise::AdviceResult;
 use crate::views::advise::proposal::Proposal;
 use fencepost_model::{Commit, Gate, SettingKind, SettingValue, Settings, Span};
-use fencepost_scenario::{Advice, Variant};
+use fencepost_scenario::{Advice, Variant, Vocabulary};
 use fencepost_sweep::Catalogue;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -69,7 +69,7 @@ pub(super) fn changes(
     advised: &AdviceResult,
 ) -> Vec<(RemedyChange, Advice)> {
     let mut all = vec![(RemedyChange::AsItIs, advice.clone())];
-    all.extend(other_options(advice, advised));
+    all.extend(other_options(advice, advised, &catalogue.vocabulary()));
     for (change, changed) in settings(advice, advised) {
         if all.iter().all(|(known, _)| *known != change) {
             all.push((change, changed));
@@ -102,9 +102,13 @@ pub(super) fn changes(
 }
 
 /// One remedy for each option change that `fencepost advise` suggests, with the resulting advice file.
-fn other_options(advice: &Advice, advised: &AdviceResult) -> Vec<(RemedyChange, Advice)> {
+fn other_options(
+    advice: &Advice,
+    advised: &AdviceResult,
+    vocabulary: &Vocabulary,
+) -> Vec<(RemedyChange, Advice)> {
     let apply = |Proposal { changes, .. }| {
-        let changed = with_changes(advice, &changes)?;
+        let changed = with_changes(advice, &changes, vocabulary)?;
         match &changes[..] {
             // Skip the changes that other remedies cover.
             [one] if one.is_of_program() || one.option == "persistence" => None,

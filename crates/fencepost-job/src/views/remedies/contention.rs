@@ -2,8 +2,8 @@
 //! faults.
 
 use crate::margins::hazard::REPORTED_PROPERTIES;
+use crate::margins::study::AdviseOptions;
 use crate::scenarios::baseline::BaselineFigures;
-use crate::views::advise::AdviseOptions;
 use fencepost_explore::search::SearchTarget;
 use fencepost_explore::tolerance::{PlaceSample, broken_in};
 use fencepost_model::{Access, ClientEvent, EventKind, ProcessRole, ResourceEvent, Roster};

@@ -11,15 +11,17 @@ pub use crate::margins::hazard::REPORTED_PROPERTIES;
 pub use change::RemedyChange;
 pub use contention::{CROWD, StressRuns, WorkCost};
 
-use super::advise::{AdviceResult, AdviseOptions, HazardResult};
+use super::advise::AdviceResult;
 use crate::margins::hazard::harmful_properties;
+use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::{Headroom, MeasuredTolerance};
 use crate::margins::long_work::{LongWork, long_work};
-use crate::margins::study::{HazardOutcome, Study, ToleranceDoubt};
+use crate::margins::study::{AdviseOptions, HazardOutcome, Study, ToleranceDoubt};
 use crate::missing::has_replicas;
+use crate::rows::untested_workload;
 use change::{NO_LOCK, changes};
 use contention::Contention;
-use fencepost_model::{Gate, Hazard, Span};
+use fencepost_model::{Gate, Hazard, Span, UseCase};
 use fencepost_scenario::Advice;
 use fencepost_sweep::{Catalogue, ReplayError, StopFlag};
 
@@ -127,7 +129,8 @@ pub fn remedies(
         }
         rows.push(row);
     }
-    let untested_workload = advice.use_case.filter(|_| !advice.variant.is_semaphore()).map(|it| it.word());
+    let untested_workload = untested_workload(&advice.job)
+        .filter(|name| !(advice.variant.is_semaphore() && *name == UseCase::Pool.word()));
     if untested_workload.is_some() {
         rows.iter_mut().for_each(|row| put_in_doubt(&mut row.cells));
     }

@@ -1,83 +1,39 @@
-//! Recommends a row of a job. It has to be safe in the whole grid and under mixed faults.
+//! Words the recommendation, and what each safe row costs and assumes.
 
 use super::Verdict;
-use crate::formatting::{counted, distinct, in_words};
-use crate::grid::safety::{Safety, gap};
+use crate::formatting::{as_set, counted, distinct, in_words};
+use crate::grid::safety::gap;
+use crate::job_remarks::untested_workload;
 use crate::page::ReportContext;
-use crate::page::recommendation::{LockResults, is_for_production};
-use fencepost_explore::grid::{GridLock, GridTable, Harm};
-use fencepost_job::{JobAnswer, RowAnswer};
+use crate::page::recommendation::LockResults;
+use fencepost_explore::grid::{GridLock, GridTable};
+use fencepost_job::{Choice, JobAnswer, Objection, RowAnswer};
 use fencepost_model::{Assumption, Gate, Span};
 use fencepost_scenario::Cure;
 
-pub(super) struct Choices<'a> {
-    /// In the order of the table.
-    pub all: Vec<Choice<'a>>,
-    are_named: bool,
-    untested_workload: Option<&'a str>,
-    /// The reason why the run is not whole; `None` if it is.
-    incomplete: Option<String>,
-}
-
-pub(super) struct Choice<'a> {
-    pub row: &'a RowAnswer,
-    pub lock: &'a GridLock,
-    table: &'a GridTable,
-    /// `None` for a lock with a planted bug.
-    record: Option<&'a LockResults<'a>>,
-}
-
-impl<'a> Choices<'a> {
-    pub fn of(report: &'a ReportContext<'a>, job: &'a JobAnswer) -> Choices<'a> {
-        let locks = report
-            .loaded
-            .grid
-            .main_table()
-            .into_iter()
-            .flat_map(|table| table.locks.iter().map(move |it| (table, it)));
-        let choice = |((table, lock), row): ((_, &'a GridLock), _)| Choice {
-            row,
-            lock,
-            table,
-            record: report.records.iter().find(|it| it.lock.name == lock.name),
-        };
-        Choices {
-            all: locks.zip(&job.rows).map(choice).collect(),
-            are_named: job.are_named,
-            untested_workload: job.untested_workload.as_deref(),
-            incomplete: report.loaded.incomplete(),
+impl Verdict {
+    pub fn of(table: &GridTable, job: &JobAnswer) -> Verdict {
+        match job.choice {
+            Some(Choice::Take(index)) => {
+                Verdict::taking(&job.rows[index], &table.locks[index], job.are_named)
+            }
+            Some(Choice::Nearest(index)) => {
+                Verdict::none(why_not(table, &job.rows[index], &table.locks[index]))
+            }
+            Some(Choice::NoExclusion) => {
+                Verdict::none("Several clients hold the lock at once, even without a fault.".to_owned())
+            }
+            None => Verdict::none("Only the table was computed.".to_owned()),
         }
     }
 
-    /// A lock that needs no change comes first. Then come those without a flaw, those that exist as a product, and the one
-    /// that was named first.
-    pub fn best(&self) -> Option<&Choice<'a>> {
-        let fit = self.safe().filter(|it| it.objection().is_none());
-        fit.min_by_key(|it| {
-            (
-                it.row.cure_of.is_some(),
-                it.stalls_by_itself() || it.has_bug(),
-                !is_for_production(&it.lock.head.lock),
-            )
-        })
+    pub fn none(reason: String) -> Verdict {
+        Verdict { headline: "No recommendation".to_owned(), reason, recommended: None }
     }
 
-    fn safe(&self) -> impl Iterator<Item = &Choice<'a>> {
-        self.all.iter().filter(|it| {
-            self.incomplete.is_none() && self.untested_workload.is_none() && it.safety() == Safety::Safe
-        })
-    }
-
-    pub fn verdict(&self) -> Verdict {
-        let Some(best) = self.best() else {
-            return Verdict {
-                headline: "No recommendation".to_owned(),
-                reason: self.why_none(),
-                recommended: None,
-            };
-        };
-        let verb = if self.are_named { "Keep" } else { "Take" };
-        let headline = match best.row.cure_of.as_ref().zip(best.cure()) {
+    fn taking(row: &RowAnswer, lock: &GridLock, are_named: bool) -> Verdict {
+        let verb = if are_named { "Keep" } else { "Take" };
+        let headline = match row.cure_of.as_ref().zip(Cure::of_gate(gate_of(lock))) {
             Some((lock, Cure::VersionCheck)) => {
                 format!("{verb} {lock}, and add a version check to the write")
             }
@@ -87,96 +43,88 @@ impl<'a> Choices<'a> {
             Some((lock, Cure::SameTransaction)) => {
                 format!("{verb} {lock}, and write in the lock's own transaction")
             }
-            None => format!("{verb} {} as it is", best.row.name),
+            None => format!("{verb} {} as it is", row.name),
         };
-        let runs = counted(best.row.mixed.as_ref().map_or(0, |it| it.runs), "run");
-        let mut reason =
-            format!("That protected the data under every fault below, and in {runs} with mixed faults.");
-        reason.extend(super::operations::scope(best.row).map(|sentence| format!(" {sentence}")));
-        Verdict { headline, reason, recommended: Some(best.row.name.clone()) }
-    }
-
-    fn why_none(&self) -> String {
-        if let Some(why) = &self.incomplete {
-            return format!("The run is incomplete: {why}.");
-        }
-        if let Some(workload) = self.untested_workload {
-            return crate::job_remarks::untested_workload(workload);
-        }
-        let objected = self.safe().find_map(|it| Some(format!("With {}, {}.", it.row.name, it.objection()?)));
-        let unknown = self.all.iter().find(|it| it.safety() == Safety::NotKnown);
-        let unknown =
-            unknown.map(|it| format!("There is no verdict on {}: {}.", it.row.name, gap(it.table, it.lock)));
-        let is_hopeless = self.all.iter().all(|it| it.record.is_some_and(|record| record.fails_by_itself));
-        let rest = match is_hopeless {
-            true => "Several clients hold the lock at once, even without a fault.",
-            false => "A fault can damage the data in every row.",
-        };
-        objected.or(unknown).unwrap_or_else(|| rest.to_owned())
-    }
-
-    /// Each safe row with its cost and what it assumes, or with the reason against it.
-    pub fn rows(&self) -> Vec<(&str, String)> {
-        let text = |it: &Choice<'_>| match it.objection() {
-            Some(objection) => format!("not recommended: {objection}"),
-            None if it.has_bug() => format!(
-                "{}. Assumes {}. The lock has a bug, which `fencepost verify` shows",
-                it.cost(),
-                it.assumptions()
-            ),
-            None => format!("{}. Assumes {}", it.cost(), it.assumptions()),
-        };
-        self.safe().map(|it| (&*it.row.name, text(it))).collect()
+        let runs = counted(row.mixed.as_ref().map_or(0, |it| it.runs), "run");
+        let scale = scale(row, lock).unwrap_or_default();
+        let mut reason = format!(
+            "That protected the data under every fault in the table, and in {runs} with mixed faults{scale}."
+        );
+        reason.extend(super::operations::scope(row).map(|sentence| format!(" {sentence}")));
+        Verdict { headline, reason, recommended: Some(row.name.clone()) }
     }
 }
 
-impl Choice<'_> {
-    pub fn gate(&self) -> Gate {
-        Gate::of(&self.lock.head.gate).unwrap_or_default()
-    }
+/// The times of the runs with mixed faults; `None` if they have the job's own lease.
+fn scale(row: &RowAnswer, lock: &GridLock) -> Option<String> {
+    let (mixed, job) = (row.mixed.as_ref()?, lock.head.job?);
+    let lease = mixed.lease.filter(|_| mixed.lease != job.lease)?;
+    let work = mixed.work.map(|work| format!(" and work of {}", as_set(work))).unwrap_or_default();
+    Some(format!(" (scaled to a lease of {}{work})", as_set(lease)))
+}
 
-    pub fn cure(&self) -> Option<Cure> {
-        Cure::of_gate(self.gate())
-    }
-
-    /// Its heading in the table, where it stands below the lock that it cures.
-    pub fn label(&self) -> String {
-        match self.cure().filter(|_| self.row.cure_of.is_some()) {
-            Some(Cure::VersionCheck) => " + version check".to_owned(),
-            Some(Cure::SameTransaction) => " + in transaction".to_owned(),
-            _ => self.lock.name.clone(),
+fn why_not(table: &GridTable, row: &RowAnswer, lock: &GridLock) -> String {
+    match (&row.objection, row.objection.as_ref().and_then(against_safe_row)) {
+        (_, Some(reason)) => format!("With {}, {reason}.", row.name),
+        (Some(Objection::UntestedWorkload(name)), _) => untested_workload(name),
+        (Some(Objection::NotKnown), _) => {
+            format!("There is no verdict on {}: {}.", row.name, gap(table, lock))
         }
+        _ => "A fault can damage the data in every row.".to_owned(),
     }
+}
 
-    fn safety(&self) -> Safety {
-        Safety::of(self.table, self.lock)
-    }
+/// `None` if the table does not show that the row is safe for the job.
+fn against_safe_row(objection: &Objection) -> Option<String> {
+    let reason = match objection {
+        Objection::UntestedWorkload(_) | Objection::NotSafe | Objection::NotKnown => return None,
+        Objection::PlantedBug => "the lock has a planted bug",
+        Objection::FailsByItself => "two clients hold the lock even without a fault",
+        Objection::BreaksPromise => "the lock breaks a promise",
+        Objection::Contradiction => "its settings do not fit the job",
+        Objection::UncheckedWrites => "nothing checks the writes, so a longer fault can do damage",
+        Objection::MixedFaultsNotTried => "mixed faults were not tried; `fencepost verify` tries them",
+        Objection::MixedFaults(what) => &format!("runs with mixed faults {what}"),
+    };
+    Some(reason.to_owned())
+}
 
-    /// The reason not to recommend a safe row; `None` if there is none.
-    fn objection(&self) -> Option<String> {
-        let Some(record) = self.record else { return Some("the lock has a planted bug".to_owned()) };
-        let mut failures = Harm::all().flat_map(|harm| self.lock.failures(harm));
-        match &self.row.mixed {
-            _ if record.fails_by_itself => Some("two clients hold the lock even without a fault".to_owned()),
-            _ if failures.any(|it| it.is_inside_claims()) => Some("the lock breaks a promise".to_owned()),
-            _ if !self.row.contradictions.is_empty() => Some("its settings do not fit the job".to_owned()),
-            _ if self.gate() == Gate::None => {
-                Some("nothing checks the writes, so a longer fault can do damage".to_owned())
-            }
-            None => Some("mixed faults were not tried; `fencepost verify` tries them".to_owned()),
-            Some(mixed) => mixed.objection.as_ref().map(|it| format!("runs with mixed faults {it}")),
+/// Each safe row with its cost and what it assumes, or with the reason against it.
+pub(super) fn safe_rows<'a>(
+    report: &ReportContext<'_>,
+    table: &GridTable,
+    job: &'a JobAnswer,
+) -> Vec<(&'a str, String)> {
+    let text = |row: &RowAnswer, lock: &GridLock| {
+        if let Some(objection) = &row.objection {
+            return Some(format!("not recommended: {}", against_safe_row(objection)?));
         }
-    }
+        let safe = SafeRow { lock, record: report.records.iter().find(|it| it.lock.name == lock.name) };
+        let bug = if row.has_bug() { ". The lock has a bug, which `fencepost verify` shows" } else { "" };
+        Some(format!("{}. Assumes {}{bug}", safe.cost(), safe.assumptions()))
+    };
+    job.rows.iter().zip(&table.locks).filter_map(|(row, lock)| Some((&*row.name, text(row, lock)?))).collect()
+}
 
-    fn has_bug(&self) -> bool {
-        self.row.mixed.as_ref().is_some_and(|mixed| mixed.has_bug)
-    }
+pub(super) fn gate_of(lock: &GridLock) -> Gate {
+    Gate::of(&lock.head.gate).unwrap_or_default()
+}
 
-    fn stalls_by_itself(&self) -> bool {
-        let mut margins = self.lock.cells.iter().flatten().filter_map(|cell| cell.margin_of(Harm::Progress));
-        margins.any(|(margin, _)| margin.fault.is_none())
+/// The heading of a row in the table, where a cure stands below its lock.
+pub(super) fn label(row: &RowAnswer, lock: &GridLock) -> String {
+    match Cure::of_gate(gate_of(lock)).filter(|_| row.cure_of.is_some()) {
+        Some(Cure::VersionCheck) => " + version check".to_owned(),
+        Some(Cure::SameTransaction) => " + in transaction".to_owned(),
+        _ => lock.name.clone(),
     }
+}
 
+struct SafeRow<'a> {
+    lock: &'a GridLock,
+    record: Option<&'a LockResults<'a>>,
+}
+
+impl SafeRow<'_> {
     fn servers(&self) -> u64 {
         self.lock.head.job.map_or(0, |job| job.servers)
     }
@@ -188,7 +136,7 @@ impl Choice<'_> {
     }
 
     fn assumptions(&self) -> String {
-        let of_gate = match self.gate() {
+        let of_gate = match gate_of(self.lock) {
             Gate::SameTransaction => "one database, no replica",
             gate if gate.needs_tokens() && self.servers() == 1 => "no replica, no restored backup",
             gate if gate.needs_tokens() => "servers that keep their data",

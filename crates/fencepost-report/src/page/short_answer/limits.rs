@@ -6,7 +6,7 @@ use crate::setting_changes::changes_in_words;
 use fencepost_explore::grid::{FaultFamily, GridTable};
 use fencepost_job::{GuardedHarm, JobAnswer, RowAnswer, ShorterOutage, Tolerated};
 
-const NO_HELP: &str = "no setting that was tried helps";
+pub(super) const NO_HELP: &str = "no setting that was tried helps";
 
 /// The lines of each named lock, with its name before the first. Lines that all locks share come last.
 pub(super) fn rows(table: &GridTable, job: &JobAnswer) -> Vec<(String, String)> {
@@ -18,10 +18,12 @@ pub(super) fn rows(table: &GridTable, job: &JobAnswer) -> Vec<(String, String)> 
         groups.iter_mut().for_each(|(_, lines)| lines.retain(|line| !shared.contains(line)));
         groups.push(("each lock", shared));
     }
-    let labelled = |(name, lines): (&str, Vec<String>)| {
-        [name.to_owned()].into_iter().chain(std::iter::repeat(String::new())).zip(lines)
-    };
-    groups.into_iter().flat_map(labelled).collect()
+    groups.into_iter().flat_map(|(name, lines)| labelled(name, lines)).collect()
+}
+
+/// The lines, with the name before the first.
+pub(super) fn labelled(name: &str, lines: Vec<String>) -> impl Iterator<Item = (String, String)> {
+    [name.to_owned()].into_iter().chain(std::iter::repeat(String::new())).zip(lines)
 }
 
 /// The margins that a shorter lease narrows even if the data stays safe.

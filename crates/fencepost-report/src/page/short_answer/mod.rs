@@ -3,13 +3,14 @@
 //! [`ShortAnswer`] has its words. The terminal, the page and Markdown only arrange them.
 
 mod choice;
+mod headroom;
 mod html;
 mod limits;
 mod markdown;
 mod operations;
 mod terminal;
 
-pub use terminal::{short_answer, story_command};
+pub use terminal::{after_table, job_table, short_answer, story_command};
 
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::ci::review;
@@ -19,9 +20,9 @@ use crate::grid::settings::without_twins;
 use crate::grid::short::{AT_RISK, ShortGrid};
 use crate::grid::words;
 use crate::recipe::{DataStore, OUTSIDE_CALLS, REPEATED_WORK, recipes, token_source};
-use choice::{Choice, Choices};
-use fencepost_explore::grid::{FaultFamily, GridTable};
-use fencepost_job::{JobAnswer, RowAnswer};
+use choice::gate_of;
+use fencepost_explore::grid::{FaultFamily, GridLock, GridTable};
+use fencepost_job::{Choice, JobAnswer, RowAnswer};
 use fencepost_model::Gate;
 use fencepost_scenario::Cure;
 
@@ -45,11 +46,12 @@ pub(super) struct ShortAnswer<'a> {
     rows: &'a [RowAnswer],
 }
 
-pub(super) struct Verdict {
+#[derive(serde::Serialize)]
+pub struct Verdict {
     pub headline: String,
-    reason: String,
+    pub reason: String,
     /// The name of the row to take; `None` if there is no recommendation.
-    recommended: Option<String>,
+    pub recommended: Option<String>,
 }
 
 /// A question, and its answers with a label each.
@@ -67,29 +69,40 @@ struct Code {
 impl<'a> ShortAnswer<'a> {
     /// `None` if the run has no table.
     pub fn of(report: &ReportContext<'a>) -> Option<ShortAnswer<'a>> {
-        let table = report.loaded.grid.main_table()?;
-        let grid = ShortGrid::of(table);
-        let parts = vec![Part::of(LIMITS, grid.causes()), Part::of(OTHER_HARMS, other_harms(&grid))];
-        let (keys, remarks, measured) = (keys(&grid), Vec::new(), Vec::new());
-        let rows = report.loaded.answer.as_ref().map_or(&[][..], |job| &job.rows);
-        let mut answer =
-            ShortAnswer { table, grid, verdict: None, remarks, measured, keys, parts, rows, code: None };
-        match &report.loaded.answer {
-            Some(job) => answer.add_job(report, job),
-            None => answer.keys.extend(fence_key(&answer.grid)),
+        let job = report.loaded.answer.as_ref();
+        let mut answer = ShortAnswer::of_table(report.loaded.grid.main_table()?, job);
+        if let Some(job) = job {
+            answer.add_verdict(report, job);
+            answer.parts.insert(0, Part::of(headroom::HEADING, headroom::rows(job)));
         }
         answer.parts.retain(|part| !part.rows.is_empty());
         Some(answer)
     }
 
-    fn add_job(&mut self, report: &ReportContext<'_>, job: &JobAnswer) {
-        let choices = Choices::of(report, job);
+    /// The part of the answer that needs no runs beyond the table.
+    fn of_table(table: &'a GridTable, job: Option<&'a JobAnswer>) -> ShortAnswer<'a> {
+        let grid = ShortGrid::of(table);
+        let parts = vec![Part::of(LIMITS, grid.causes()), Part::of(OTHER_HARMS, other_harms(&grid))];
+        let (keys, remarks, measured) = (keys(&grid), Vec::new(), Vec::new());
+        let mut answer =
+            ShortAnswer { table, grid, verdict: None, remarks, measured, keys, parts, rows: &[], code: None };
+        if let Some(job) = job {
+            answer.add_job(job);
+        }
+        if job.and_then(JobAnswer::judged_guard).is_none() {
+            answer.keys.extend(fence_key(&answer.grid));
+        }
+        answer
+    }
+
+    fn add_job(&mut self, job: &'a JobAnswer) {
+        self.rows = &job.rows;
         self.remarks = remarks(job);
         self.keys.push(ONE_ROW.to_owned());
         self.keys.extend(words::doubts(&[self.table]));
-        self.keys.extend(stop_key(&choices.all));
-        for (label, choice) in self.grid.labels.iter_mut().zip(&choices.all) {
-            *label = choice.label();
+        self.keys.extend(stop_key(self.table, job));
+        for (label, (row, lock)) in self.grid.labels.iter_mut().zip(job.rows.iter().zip(&self.table.locks)) {
+            *label = choice::label(row, lock);
         }
         if !job.measured.is_empty() {
             let measured = |(family, _): &(FaultFamily, _)| {
@@ -97,27 +110,39 @@ impl<'a> ShortAnswer<'a> {
             };
             self.measured = self.grid.columns.iter().map(measured).collect();
         }
-        if let Some(guard) = job.guard.as_ref().filter(|guard| guard.is_judged) {
+    }
+
+    fn add_verdict(&mut self, report: &ReportContext<'_>, job: &JobAnswer) {
+        if let Some(guard) = job.judged_guard() {
             let headline = review::headline(guard, &report.loaded.verdict(None));
             self.verdict = Some(Verdict { headline, reason: String::new(), recommended: None });
-            let gated = choices.all.iter().filter(|it| it.gate() != Gate::None);
+            let gated = self.table.locks.iter().filter(|lock| gate_of(lock) != Gate::None);
             self.keys.extend(
-                gated.map(|it| format!("The file says that with {}, {}.", it.row.name, it.gate().meaning())),
+                gated.map(|lock| {
+                    format!("The file says that with {}, {}.", lock.name, gate_of(lock).meaning())
+                }),
             );
             self.parts[0] = Part::of("When can two clients hold the lock?", limits::of_two_holders(job));
             return;
         }
         let limits = limits::rows(self.table, job);
-        if !limits.is_empty() {
+        if !limits.is_empty() || job.omits_trials {
             self.parts[0].rows = limits;
         }
-        self.parts.insert(0, Part::of("Which locks protect the data?", choices.rows()));
+        if let Some(why) = report.loaded.incomplete() {
+            self.verdict = Some(Verdict::none(format!("The run is incomplete: {why}.")));
+            return;
+        }
+        let mut verdict = Verdict::of(self.table, job);
+        if job.omits_trials {
+            verdict.reason += " To try other settings and maintenance operations, name one lock or add `-v`.";
+        }
+        self.verdict = Some(verdict);
         self.parts
-            .extend(choices.best().map(|best| Part::of(operations::OF_THE_BEST, operations::rows(best.row))));
-        self.verdict = Some(choices.verdict());
-        self.code = choices.best().and_then(Code::of);
-        if choices.best().is_none_or(|best| best.cure() != Some(Cure::Fence)) {
-            self.keys.extend(fence_key(&self.grid));
+            .insert(0, Part::of("Which locks protect the data?", choice::safe_rows(report, self.table, job)));
+        if let Some(Choice::Take(best)) = job.choice {
+            self.parts.push(Part::of(operations::OF_THE_BEST, operations::rows(&job.rows[best])));
+            self.code = Code::of(&self.table.locks[best]);
         }
     }
 }
@@ -147,8 +172,8 @@ impl Part {
 impl Code {
     const HEADING: &'static str = "The code to write";
 
-    fn of(choice: &Choice<'_>) -> Option<Code> {
-        let (cure, lock) = (choice.cure()?, &choice.lock.head.lock);
+    fn of(row: &GridLock) -> Option<Code> {
+        let (cure, lock) = (Cure::of_gate(gate_of(row))?, &row.head.lock);
         let notes = (cure == Cure::Fence)
             .then(|| token_source(lock))
             .into_iter()
@@ -175,6 +200,9 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
             })
         }));
     }
+    all.extend(
+        job.untested_workload.iter().map(|name| format!("The table is not about your workload `{name}`.")),
+    );
     all.extend(distinct(&job.notes).into_iter().map(|note| format!("Note: {note}.")));
     all
 }
@@ -197,15 +225,16 @@ fn keys(grid: &ShortGrid<'_>) -> Vec<String> {
 }
 
 fn fence_key(grid: &ShortGrid<'_>) -> Option<String> {
-    let is_fenced = grid.locks.iter().any(|lock| Gate::of(&lock.head.gate).is_some_and(Gate::needs_tokens));
+    let is_fenced = grid.locks.iter().any(|lock| gate_of(lock).needs_tokens());
     is_fenced.then(|| {
         "Fenced: reads store the lock's token, and writes check it. See `fencepost explain token`.".to_owned()
     })
 }
 
 /// Behind a check at the data, it does not matter whether a holder stops.
-fn stop_key(choices: &[Choice<'_>]) -> Option<String> {
-    let relying = choices.iter().filter(|it| it.row.stops_when_told && it.gate() == Gate::None);
-    let names = words::some_of(relying.map(|it| &it.row.name));
+fn stop_key(table: &GridTable, job: &JobAnswer) -> Option<String> {
+    let rows = job.rows.iter().zip(&table.locks);
+    let relying = rows.filter(|(row, lock)| row.stops_when_told && gate_of(lock) == Gate::None);
+    let names = words::some_of(relying.map(|(row, _)| &row.name));
     (!names.is_empty()).then(|| format!("With {names}, a holder has to stop when it is told of a loss."))
 }

@@ -8,6 +8,8 @@ use crate::grid::{settings, short_terminal, words};
 use crate::page::{DataSheets, LoadedRun, ReportContext};
 use crate::paint::{HEAD, UNCLEAR, next_commands, paint};
 use crate::width::{two_columns_within, wrapped};
+use fencepost_explore::grid::GridTable;
+use fencepost_job::JobAnswer;
 use fencepost_sweep::store::quoted;
 
 /// The table needs this many columns, so the text beside it has them too.
@@ -17,19 +19,48 @@ const WIDTH: usize = 100;
 pub fn short_answer(loaded: &LoadedRun, sheets: &DataSheets, width: usize) -> String {
     let report = ReportContext::of(loaded, sheets, None);
     let Some(answer) = ShortAnswer::of(&report) else { return String::new() };
-    let mut text = String::new();
-    if let Some(Verdict { headline, reason, .. }) = &answer.verdict {
-        text += &format!("{}\n", paint(HEAD, line(&format!("{headline}.")).trim_end()));
-        text.extend((!reason.is_empty()).then(|| line(reason)));
-        text.extend(loaded.guard().map(|guard| review::terminal(guard, WIDTH)));
-        text.extend(answer.remarks.iter().map(|it| paint(UNCLEAR, line(it))));
-        text.push('\n');
-    }
+    let (verdict, table) = (verdict(&answer, loaded), table(&answer, width));
+    let top = match loaded.answer.as_ref().map(JobAnswer::judged_guard) {
+        None => table,
+        Some(None) => format!("{table}\n{verdict}"),
+        // In the log of a CI job, the verdict has to come first.
+        Some(Some(_)) => format!("{verdict}\n{table}"),
+    };
+    top + &details(&answer)
+}
+
+/// The beginning of [`short_answer`], which is known before the recommendation.
+pub fn job_table(grid: &GridTable, job: &JobAnswer, width: usize) -> String {
+    table(&ShortAnswer::of_table(grid, Some(job)), width)
+}
+
+/// The part of [`short_answer`] that follows [`job_table`].
+pub fn after_table(loaded: &LoadedRun, sheets: &DataSheets) -> String {
+    let answer = ShortAnswer::of(&ReportContext::of(loaded, sheets, None));
+    answer.map(|answer| format!("\n{}{}", verdict(&answer, loaded), details(&answer))).unwrap_or_default()
+}
+
+fn verdict(answer: &ShortAnswer<'_>, loaded: &LoadedRun) -> String {
+    let Some(Verdict { headline, reason, .. }) = &answer.verdict else { return String::new() };
+    let mut text = format!("{}\n", paint(HEAD, line(&format!("{headline}.")).trim_end()));
+    text.extend((!reason.is_empty()).then(|| line(reason)));
+    text.extend(loaded.guard().map(|guard| review::terminal(guard, WIDTH)));
+    text
+}
+
+fn table(answer: &ShortAnswer<'_>, width: usize) -> String {
+    let mut text = String::from_iter(answer.remarks.iter().map(|it| paint(UNCLEAR, line(it))));
+    text.extend((!answer.remarks.is_empty()).then_some('\n'));
     text += &format!("{}{}", paint(HEAD, QUESTION), short_terminal(&answer.grid, width.max(WIDTH)));
     let measured = answer.grid.columns.iter().zip(&answer.measured).filter(|(_, size)| *size != "-");
     let measured = list(measured.map(|((family, _), size)| format!("{} {size}", family.word())));
     text.extend((!measured.is_empty()).then(|| line(&format!("You have measured: {measured}."))));
     text.extend(answer.keys.iter().chain([&settings::sentence(answer.table)]).map(|it| line(it)));
+    text
+}
+
+fn details(answer: &ShortAnswer<'_>) -> String {
+    let mut text = String::new();
     for part in &answer.parts {
         let rows =
             Vec::from_iter(part.rows.iter().map(|(label, text)| (label, with_units_joined(text, "\0"))));

@@ -1,10 +1,14 @@
 //! The command line of `fencepost run`.
 
 use crate::command::shared_args::ExecutionArgs;
+use crate::command::storage::{Folder, may_keep_unasked};
+use crate::config;
 use crate::scheduler::PartitionArg;
+use crate::supervisor::CommandStart;
 use clap::{Args, ValueEnum};
+use fencepost_sweep::store::REPORTS;
 use fencepost_sweep::{RunRequest, Seeds};
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 #[derive(Clone, Debug, Default, Args)]
 pub(crate) struct RunArgs {
@@ -94,6 +98,18 @@ impl RunArgs {
     pub fn request(&self) -> RunRequest {
         let lock = (!self.lock.is_empty()).then(|| self.lock.join(","));
         RunRequest { what: self.what.clone(), lock, scenario: self.scenario.clone() }
+    }
+
+    /// The folder for the run's results; `None` if nothing needs one.
+    pub(super) fn folder(&self, began: &CommandStart) -> Option<Folder> {
+        // Store results by default inside a project, which is recognised by `reports/` or
+        // `.config/fencepost.toml`. The grid's page needs a place everywhere.
+        let is_project = self.grid || Path::new(REPORTS).is_dir() || config::exists();
+        let is_kept = self.store || self.out.is_some() || is_project && may_keep_unasked();
+        if is_kept && !self.no_store {
+            return Some(Folder::kept(self.out.as_deref(), &self.what, began));
+        }
+        self.reads_store().then(|| Folder::temporary(began))
     }
 
     /// Whether an output is read from the stored run, which therefore has to exist and to have measurements.

@@ -1,18 +1,14 @@
 //! The work that `--grid` and `--html` add to a sweep: the search, and the outputs that are read from the stored run.
 
 use super::args::RunArgs;
-use crate::command::index;
 use crate::output::{print, terminal_width};
-use crate::output_file::save_and_say;
 use crate::progress::Progress;
 use crate::supervisor::Supervision;
-use fencepost_explore::grid::{GridSearchOptions, WorstRuns, search_rows};
-use fencepost_report::page::{DataSheets, LoadedRun, page};
+use fencepost_explore::grid::{GridSearchOptions, search_rows};
+use fencepost_report::page::LoadedRun;
 use fencepost_report::{grid, stored};
 use fencepost_sweep::store::Store;
 use fencepost_sweep::{Catalogue, NotRepeated, Refused, Selection, StopFlag, Summary, SweepOptions};
-use std::collections::BTreeMap;
-use std::path::Path;
 
 /// The number of unexpected results that are described below the grid.
 const FINDINGS: usize = 3;
@@ -25,14 +21,14 @@ pub(super) fn search(
     stop: &StopFlag,
     store: Option<&Store>,
     progress: &Progress,
-) -> Result<BTreeMap<usize, WorstRuns>, Refused> {
+) -> Result<(), Refused> {
     let monitor = supervision.watch_plans();
     let mut options = GridSearchOptions::new(sweep.threads(), sweep.runtime);
     (options.partition, options.monitor) = (sweep.partition, Some(&*monitor));
     let searched =
         search_rows(catalogue, selection, options, stop, store, &|done, of| progress.set_position(done, of));
     progress.finish();
-    searched
+    searched.map(drop)
 }
 
 /// Prints the grid, the results that are not as expected, and the totals.
@@ -43,14 +39,4 @@ pub(super) fn show(args: &RunArgs, loaded: &LoadedRun, not_repeated: &[NotRepeat
     print(&grid::terminal(&loaded.grid, terminal_width()));
     print(&stored::findings_and_totals(&loaded.rows, not_repeated, summary, FINDINGS));
     print(&grid::next_command(&loaded.grid));
-}
-
-pub(super) fn write_page(
-    catalogue: &Catalogue,
-    loaded: &LoadedRun,
-    against: Option<&LoadedRun>,
-    path: &Path,
-) -> Result<(), Refused> {
-    let sheets = DataSheets::of(catalogue, &index(catalogue)?, &loaded.head);
-    save_and_say("Report   ", path, &page(loaded, &sheets, against))
 }

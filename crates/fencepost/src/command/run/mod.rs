@@ -4,13 +4,11 @@ pub(crate) mod args;
 mod contention;
 mod expectations;
 mod grid;
-mod guard;
-mod job;
-mod storage;
 mod time_taken;
 
-use super::outcome::RequestedReports;
+use super::outcome::{RequestedReports, SweepResults, write_page};
 use super::shared_args::runtime;
+use super::storage::Storage;
 use super::{Outcome, select_with};
 use crate::config::with_profile;
 use crate::output::{is_stdout_closed, print, print_data, print_stderr};
@@ -19,22 +17,18 @@ use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
+use crate::typed_command::quoted_path;
 use args::{RunArgs, RunFormat};
-use fencepost_job::WhatIf;
 use fencepost_model::UnusedValue;
 use fencepost_report::ci::RunVerdict;
-use fencepost_report::page::{DataSheets, LoadedRun, answer_line, job_summary};
+use fencepost_report::page::LoadedRun;
 use fencepost_report::unused::notes as unused_notes;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
-use fencepost_sweep::store::{Head, Store, StoredRequest, StoredRow, StoredSweep};
+use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Exit, NotRepeated, Refused, Row, RunEvent, SCENARIO_FOLDER, ScenarioIndex, Selection,
-    StopFlag, Summary, SweepOptions, find_fatal_run, sweep_and_store,
+    Catalogue, Exit, Refused, Row, RunEvent, Selection, StopFlag, SweepOptions, find_fatal_run,
+    sweep_and_store,
 };
-pub(super) use guard::GuardArgs;
-pub(super) use job::JobSuite;
-use std::path::PathBuf;
-use storage::Storage;
 use time_taken::TimeTaken;
 
 pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervision) -> Outcome {
@@ -44,24 +38,7 @@ pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervisi
     if args.ask {
         selection.expect_nothing(catalogue);
     }
-    let folder = storage::folder(&args, &supervision.began());
-    prepare(catalogue, args, selection, folder, supervision)?.execute(catalogue, supervision)
-}
-
-/// Runs the grid on the scenarios of a job, stores them with the results, and prints the short answer.
-pub(super) fn run_job(
-    catalogue: &Catalogue,
-    args: RunArgs,
-    suite: JobSuite,
-    supervision: &Supervision,
-) -> Outcome {
-    let args = RunArgs { what: vec!["compare".to_owned()], grid: true, ..args };
-    let folder = storage::folder(&args, &supervision.began()).expect("a grid is read from a stored run");
-    let scenarios = folder.join(SCENARIO_FOLDER);
-    let selection = suite.selection(catalogue, &scenarios)?;
-    let args = RunArgs { what: vec![scenarios.display().to_string()], ..args };
-    let prepared = prepare(catalogue, args, selection, Some(folder), supervision)?;
-    PreparedRun { job: Some(suite), ..prepared }.execute(catalogue, supervision)
+    prepare(catalogue, args, selection, supervision)?.execute(catalogue, supervision)
 }
 
 /// The checked options and selected scenarios of `fencepost run`.
@@ -71,23 +48,12 @@ struct PreparedRun {
     options: SweepOptions,
     reports: RequestedReports,
     head: Head,
-    /// `None` if the run is not stored.
-    folder: Option<PathBuf>,
-    /// `None` unless the scenarios are those of `compare`.
-    job: Option<JobSuite>,
-}
-
-struct SweepResults {
-    rows: Vec<Row>,
-    not_repeated: Vec<NotRepeated>,
-    summary: Summary,
 }
 
 fn prepare(
     catalogue: &Catalogue,
     args: RunArgs,
     mut selection: Selection,
-    folder: Option<PathBuf>,
     supervision: &Supervision,
 ) -> Result<PreparedRun, Refused> {
     let runtime = runtime(args.execution.runtime)?;
@@ -104,7 +70,7 @@ fn prepare(
     args.monitoring.check()?;
     check_writable(&[args.html.as_deref()])?;
     args.contention.iter().try_for_each(|path| contention::check(&selection, path))?;
-    Ok(PreparedRun { args, selection, options, reports, head, folder, job: None })
+    Ok(PreparedRun { args, selection, options, reports, head })
 }
 
 impl PreparedRun {
@@ -117,8 +83,14 @@ impl PreparedRun {
             return Ok(Exit::AsExpected);
         }
         let watch = Stopwatch::start();
-        let open = |folder| storage::open(folder, &self.args, &self.head, &supervision.began());
-        let storage = self.folder.as_deref().map(open).transpose()?;
+        let began = supervision.began();
+        let measured = if self.args.measure || self.args.reads_store() {
+            MeasurementScope::All
+        } else {
+            MeasurementScope::Comparison
+        };
+        let storage =
+            self.args.folder(&began).map(|it| it.open(self.head.clone(), measured, &began)).transpose()?;
         let store = storage.as_ref().map(|storage| &storage.store);
         let mut results = self.sweep(catalogue, &stop, store);
         self.search(catalogue, supervision, &stop, store)?;
@@ -149,15 +121,7 @@ impl PreparedRun {
             return Ok(());
         }
         let progress = Progress::counting("searches", !self.args.quiet);
-        let worst =
-            grid::search(catalogue, (&self.selection, self.options), supervision, stop, store, &progress)?;
-        let Some((job, store)) = self.job.as_ref().zip(store) else { return Ok(()) };
-        job.conclude(
-            WhatIf { catalogue, runtime: self.options.runtime, stop },
-            store,
-            &worst,
-            self.options.threads(),
-        )
+        grid::search(catalogue, (&self.selection, self.options), supervision, stop, store, &progress)
     }
 
     /// Finishes the stored run. Returns it if any output is read from it.
@@ -169,10 +133,7 @@ impl PreparedRun {
     ) -> Result<Option<LoadedRun>, Refused> {
         let stored = || StoredSweep::open(&storage.store.dir);
         if self.args.grid {
-            // The search may have found a broken promise, or have been stopped.
-            let swept = Summary { stopped: stop.is_raised(), ..summary.clone() };
-            *summary = Summary::of_stored(&stored()?.count_runs()?.rows);
-            summary.take_runs(&swept);
+            *summary = storage.summary_after_search(summary, stop)?;
         }
         storage.store.finish(summary, not_repeated)?;
         self.args.reads_store().then(|| LoadedRun::of(&stored()?)).transpose()
@@ -248,10 +209,7 @@ impl PreparedRun {
             let chosen = self.selection.scenarios.iter().find(|chosen| chosen.scenario.id == row.scenario);
             chosen.is_some_and(|chosen| !catalogue.is_shipped_scenario(&chosen.scenario))
         };
-        let named = row
-            .unused
-            .iter()
-            .filter(|it| !it.matters && (self.args.verbose || self.job.is_none() && is_own()));
+        let named = row.unused.iter().filter(|it| !it.matters && (self.args.verbose || is_own()));
         named.map(|it| (row.path.clone(), row.variant.clone(), it.clone())).collect()
     }
 
@@ -283,54 +241,47 @@ impl PreparedRun {
             expectations::accept_all(catalogue, &mut rows, self.args.accept_weaker)?;
             loaded.iter_mut().for_each(|loaded| loaded.rows.clone_from(&rows));
         }
-        if self.job.is_some() {
-            job::save_scenarios(&self.selection, &rows)?;
-        }
         let comparison = self.reports.compare(&rows, self.head.partition);
         let verdict = RunVerdict::of(&rows, &results.not_repeated, &results.summary, comparison);
         let with_grid = loaded.as_ref().filter(|_| self.args.grid);
-        let verdict = verdict.with_guard(with_grid.and_then(LoadedRun::guard));
-        let of_job = with_grid.filter(|_| self.job.is_some());
-        let of_job = of_job.map(|it| (it, DataSheets::of(catalogue, &ScenarioIndex::default(), &it.head)));
         if self.is_json() {
             if self.judges_rows_later() {
-                print_judged_rows(results, &verdict);
+                results.print_judged_rows(&verdict);
             }
             with_grid.iter().for_each(|it| print_data(&fencepost_report::grid::json_line(&it.grid)));
-            of_job
-                .iter()
-                .filter_map(|(loaded, sheets)| answer_line(loaded, sheets))
-                .for_each(|it| print_data(&it));
             print_data(&verdict.json_line());
             print_stderr(&self.reports.comparison_text(&verdict));
-        } else if let Some((job, (loaded, sheets))) = self.job.as_ref().zip(of_job.as_ref()) {
-            let folder = storage.filter(|it| !it.is_temporary).map(|it| &*it.store.dir);
-            job.show(sheets, loaded, &results.not_repeated, &verdict.summary, folder);
         } else {
             with_grid
                 .iter()
                 .for_each(|it| grid::show(&self.args, it, &results.not_repeated, &verdict.summary));
             print(&self.reports.comparison_text(&verdict));
         }
-        match of_job.and_then(|(loaded, sheets)| job_summary(loaded, &sheets)) {
-            Some(summary) => self.reports.write_with_summary(&verdict, || summary)?,
-            None => self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?,
-        }
-        storage.iter().for_each(|storage| storage.announce(&self.args));
-        if let Some((loaded, path)) = loaded.as_ref().zip(storage.and_then(|it| it.page(&self.args))) {
-            grid::write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), &path)?;
+        self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?;
+        if let Some(storage) = storage {
+            self.announce(catalogue, storage, loaded.as_ref())?;
         }
         Ok(verdict.summary.exit)
     }
-}
 
-/// Prints the events of JSON that have waited for the verdict.
-fn print_judged_rows(results: SweepResults, verdict: &RunVerdict<'_>) {
-    let rows = results.rows.into_iter().zip(verdict.rows);
-    let rows =
-        rows.map(|(row, judged)| RunEvent::Row(Box::new(Row { status: verdict.status_of(judged), ..row })));
-    let events = rows.chain(results.not_repeated.into_iter().map(RunEvent::NotRepeated));
-    events.filter_map(|event| json::line(&event)).for_each(|line| print_data(&line));
+    /// Names the folder, and writes the page if one is wanted.
+    fn announce(
+        &self,
+        catalogue: &Catalogue,
+        storage: &Storage,
+        loaded: Option<&LoadedRun>,
+    ) -> Result<(), Refused> {
+        let args = &self.args;
+        storage.announce();
+        // Print the `fencepost report` hint only if the user asked to store the results, and they are not just
+        // one partition. The summary above already suggests a next command.
+        if (args.store || args.out.is_some()) && args.partition.is_none() && !args.reads_store() {
+            print_stderr(&format!("Report   fencepost report {}\n", quoted_path(&storage.store.dir)));
+        }
+        let usual_page = storage.page().filter(|_| args.grid && args.partition.is_none());
+        let Some((loaded, path)) = loaded.zip(args.html.clone().or(usual_page)) else { return Ok(()) };
+        write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), &path)
+    }
 }
 
 fn verbosity(args: &RunArgs) -> Verbosity {

@@ -1,24 +1,26 @@
 //! `fencepost compare`: compares locks for a job, or the user's lock with a built-in one on the same plans.
 
-use super::run::args::{RunArgs, RunFormat};
-use super::run::{GuardArgs, JobSuite, run_job};
-use super::shared_args::{ExecutionArgs, JobArgs, runtime, time_of_job};
+mod differences;
+mod files;
+mod guard;
+mod job;
+mod live;
+
+pub(super) use job::recommendation;
+
+use super::run::args::RunFormat;
+use super::shared_args::{ExecutionArgs, JobArgs, time_of_job};
 use super::{Outcome, index};
-use crate::output::print;
-use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use clap::Args;
-use fencepost_explore::ComparedLocks;
+use differences::show_differences;
 use fencepost_job::file::is_job;
-use fencepost_job::named_variants;
+use fencepost_job::{Request, Wanted, named_variants};
 use fencepost_model::Span;
-use fencepost_report::lock_comparison;
 use fencepost_scenario::Job;
-use fencepost_sweep::{Catalogue, Exit, Refused, Seeds, SweepOptions, find_fatal_run};
+use fencepost_sweep::{Catalogue, Refused, Seeds};
+use guard::GuardArgs;
 use std::path::{Path, PathBuf};
-
-/// The number of runs of each lock in each scenario variant.
-const RUNS: u64 = 30;
 
 /// The locks to compare if none is named.
 const FOUR_LOCKS: [&str; 4] = ["redis", "redlock", "quorum", "raft"];
@@ -59,12 +61,29 @@ pub(crate) struct CompareArgs {
     pub out: Option<PathBuf>,
     #[command(flatten)]
     pub execution: ExecutionArgs,
-    /// Name every scenario variant, or each that shows a difference
+    /// Also try other settings and operations for several locks, and name every scenario variant
     #[arg(long, short)]
     pub verbose: bool,
 }
 
 impl CompareArgs {
+    fn is_json(&self) -> bool {
+        self.format == Some(RunFormat::Json)
+    }
+
+    /// Somebody who compares several locks in a terminal has not yet chosen the one whose settings matter.
+    fn wanted(&self, request: &Request) -> Wanted {
+        let is_alone = request.rows.iter().filter(|row| row.cure_of.is_none()).count() == 1;
+        let is_read_later = self.is_json() || self.out.is_some() || self.html.is_some();
+        if request.is_judged() {
+            Wanted::Table
+        } else if is_alone || is_read_later || self.verbose {
+            Wanted::Everything
+        } else {
+            Wanted::Recommendation
+        }
+    }
+
     pub fn names(&self) -> Vec<&str> {
         self.locks.iter().chain(&self.lock).map(|name| name.trim()).filter(|name| !name.is_empty()).collect()
     }
@@ -85,9 +104,9 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     {
         return Ok(show_differences(catalogue, args, supervision)?);
     }
-    let suite = match names.iter().map(Path::new).find(|name| is_job(name)) {
+    let request = match names.iter().map(Path::new).find(|name| is_job(name)) {
         Some(file) if names.len() == 1 && job == Job::default() => {
-            JobSuite::of_file(catalogue, file, &args.guard)?
+            Request::of_file(catalogue, args.guard.open(catalogue, file)?)?
         }
         Some(file) => {
             let message =
@@ -107,47 +126,10 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
                 let help = "`fencepost compare LOCK --out job` writes one to `job/lock.toml`";
                 return Err(Refused::bad("`--against` and `--accept` need a job file", help).into());
             }
-            JobSuite::of_locks(catalogue, &locks, job, !names.is_empty())?
+            let mut request = Request::of_locks(catalogue, &locks, job)?;
+            request.are_named = !names.is_empty();
+            request
         }
     };
-    let run = RunArgs {
-        seeds: args.seeds,
-        format: args.format,
-        html: args.html.clone(),
-        junit: args.junit.clone(),
-        out: args.out.clone(),
-        execution: args.execution.clone(),
-        verbose: args.verbose,
-        ..RunArgs::default()
-    };
-    run_job(catalogue, run, suite, supervision)
-}
-
-fn show_differences(
-    catalogue: &Catalogue,
-    args: &CompareArgs,
-    supervision: &Supervision,
-) -> Result<Exit, Refused> {
-    let (runtime, index) = (runtime(args.execution.runtime)?, index(catalogue)?);
-    let mut locks =
-        ComparedLocks::resolve(catalogue, &index, args.names().first().copied(), args.reference.as_deref())?;
-    locks.selection.fatal_runs = supervision.fatal_sweep_runs();
-    let seeds = Some(args.seeds.unwrap_or(Seeds::first(RUNS)));
-    let mut options = SweepOptions { seeds, jobs: args.execution.jobs, runtime, ..SweepOptions::default() };
-    let watch = supervision.watch(options.threads());
-    options.watch = Some(watch);
-    let stop = supervision.stop_on_ctrl_c();
-    if let Some(suspects) = supervision.suspects() {
-        find_fatal_run(catalogue, &locks.selection, suspects, runtime, watch);
-        return Ok(Exit::AsExpected);
-    }
-    let progress = Progress::start(true);
-    let mut comparison =
-        locks.run(catalogue, options, &stop, &mut |done, of| progress.set_position(done, of));
-    progress.finish();
-    if !stop.is_raised() {
-        comparison.find_needed_faults(catalogue, &index, runtime);
-    }
-    print(&lock_comparison::to_text(&locks, &comparison, args.verbose));
-    Ok(if stop.is_raised() { comparison.exit().worst(Exit::Stopped) } else { comparison.exit() })
+    job::compare(catalogue, args, &request, supervision)
 }

@@ -1,0 +1,83 @@
+//! The runs that follow the table: mixed faults, operations, and other settings.
+
+use super::{JobAnswer, RowAnswer};
+use crate::margins::limits::ColumnLimit;
+use crate::margins::table::SearchedJob;
+use crate::margins::what_if::Tolerated;
+use crate::mixed::MixedFaults;
+use crate::operations::OperationResult;
+use crate::request::Wanted;
+use crate::trials::widening::Widener;
+use fencepost_explore::grid::FaultFamily;
+use fencepost_sweep::each_in_parallel;
+use std::sync::Mutex;
+use std::sync::atomic::{AtomicU64, Ordering};
+
+#[derive(Clone, Copy)]
+enum Task {
+    Mix,
+    Operate,
+    Widen(FaultFamily),
+    ShortenOutage,
+}
+
+impl JobAnswer {
+    /// `on_progress` gets the numbers of finished tasks and of all.
+    pub(crate) fn add_further_runs(
+        &mut self,
+        job: &SearchedJob<'_>,
+        wanted: Wanted,
+        on_progress: &(dyn Fn(u64, u64) + Sync),
+    ) {
+        let mut all = Vec::new();
+        for (index, (row, answer)) in job.rows.iter().zip(&self.rows).enumerate() {
+            if row.is_shipped_model(job.what_if.catalogue) && !job.what_if.stop.is_raised() {
+                all.extend(tasks(answer, wanted).into_iter().map(|task| (index, task)));
+            }
+        }
+        let (done, shared) = (AtomicU64::new(0), Mutex::new(&mut self.rows));
+        let lock = || shared.lock().expect("no thread panics while it stores a result");
+        each_in_parallel(&all, job.threads, |&(index, task)| {
+            let widener = Widener { job, row: &job.rows[index] };
+            match task {
+                Task::Mix => {
+                    let mixed = MixedFaults::of(job.what_if, widener.row);
+                    lock()[index].mixed = mixed;
+                }
+                Task::Operate => {
+                    let operations = OperationResult::of_all(job.what_if, widener.row);
+                    lock()[index].operations = operations;
+                }
+                Task::Widen(family) => {
+                    let restoring =
+                        Vec::from_iter(lock()[index].headroom.iter().filter_map(|it| it.restored.clone()));
+                    let widening = widener.widening(family, restoring);
+                    lock()[index].widenings.extend(widening);
+                }
+                Task::ShortenOutage => {
+                    let shorter = widener.shorter_outage();
+                    lock()[index].shorter_outage = shorter;
+                }
+            }
+            on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, all.len() as u64);
+        });
+        self.rows.iter_mut().for_each(|row| row.widenings.sort_by_key(|it| it.faults));
+        self.omits_trials = wanted < Wanted::Everything;
+    }
+}
+
+fn tasks(answer: &RowAnswer, wanted: Wanted) -> Vec<Task> {
+    let mut tasks = Vec::from_iter(answer.limits.is_safe().then_some(Task::Mix));
+    if wanted < Wanted::Everything {
+        return tasks;
+    }
+    // Without a check at the data, numbers that defeat each other would do harm in every run.
+    tasks.extend((answer.contradictions.is_empty() || answer.limits.is_safe()).then_some(Task::Operate));
+    if answer.cure_of.is_none() && answer.contradictions.is_empty() {
+        let needs_fault =
+            |it: &&ColumnLimit| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.fault.is_some());
+        tasks.extend(answer.limits.of_data().filter(needs_fault).map(|it| Task::Widen(it.faults)));
+        tasks.push(Task::ShortenOutage);
+    }
+    tasks
+}

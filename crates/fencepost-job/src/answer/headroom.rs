@@ -1,0 +1,147 @@
+//! The room between the faults that a user has measured and those that a lock tolerates, and the setting that restores it.
+
+use super::JobAnswer;
+use crate::changes::steps::Steps;
+use crate::file::LoadedJob;
+use crate::margins::hazard::{HazardFacts, stated_amount};
+use crate::margins::hazard_result::HazardResult;
+use crate::margins::headroom::Headroom;
+use crate::margins::limits::{ColumnLimit, GuardedHarm, LockLimits};
+use crate::margins::study::{AdviseOptions, Study};
+use crate::margins::table::SearchedJob;
+use crate::margins::what_if::Tolerated;
+use crate::rows::JobRow;
+use crate::views::advise::{AdviceResult, advise_on};
+use fencepost_explore::tolerance::PlaceSample;
+use fencepost_model::{Hazard, Span};
+use fencepost_scenario::Advice;
+use fencepost_sweep::ReplayError;
+use fencepost_sweep::store::SettingChange;
+use serde::{Deserialize, Serialize};
+use std::num::NonZero;
+
+/// Sizes are nanoseconds, or parts per million for a drift.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct FaultHeadroom {
+    pub hazard: Hazard,
+    pub measured: u64,
+    pub headroom: Headroom,
+    /// The change that gives the wanted headroom. Empty if none is needed, or runs have confirmed none.
+    pub changes: Vec<SettingChange>,
+    /// The lock with that change.
+    #[serde(skip)]
+    pub(super) restored: Option<JobRow>,
+}
+
+impl JobAnswer {
+    /// Searches around the faults that the file has measured, or has floors for. Returns what `advise` prints for each
+    /// lock, or `None` for a lock that was not searched.
+    pub(crate) fn add_headroom(
+        &mut self,
+        job: &SearchedJob<'_>,
+        file: &LoadedJob,
+    ) -> Result<Vec<Option<AdviceResult>>, ReplayError> {
+        let named = job.rows.iter().zip(&mut self.rows).filter(|(row, _)| row.cure_of.is_none());
+        let mut all = Vec::new();
+        for ((row, answer), lock) in named.zip(&file.file.locks) {
+            let search = HeadroomSearch { job, row, advice: &lock.advice, limits: &answer.limits };
+            let advised = search.advised()?;
+            let hazards = Hazard::ALL.iter().filter(|_| !job.what_if.stop.is_raised());
+            answer.headroom =
+                hazards.filter_map(|(hazard, ..)| search.of(*hazard, advised.as_ref())).collect();
+            all.push(advised);
+        }
+        Ok(all)
+    }
+}
+
+struct HeadroomSearch<'a> {
+    job: &'a SearchedJob<'a>,
+    row: &'a JobRow,
+    advice: &'a Advice,
+    limits: &'a LockLimits,
+}
+
+impl HeadroomSearch<'_> {
+    fn advised(&self) -> Result<Option<AdviceResult>, ReplayError> {
+        let (what_if, advice) = (self.job.what_if, self.advice);
+        let has_floor = !advice.floor.is_empty() || advice.keeps_lock_floor.is_some();
+        let is_model = self.row.is_shipped_model(what_if.catalogue);
+        let is_wanted = |hazard| has_floor || is_model && stated_amount(hazard, advice).is_some();
+        if !Hazard::ALL.iter().any(|(hazard, ..)| is_wanted(*hazard)) {
+            return Ok(None);
+        }
+        let jobs = NonZero::new(self.job.threads);
+        let options = AdviseOptions { runtime: what_if.runtime, jobs, places: PlaceSample::All };
+        let study = Study::begin(what_if.catalogue, advice, options, what_if.stop).ok();
+        study.map(|study| advise_on(study, advice, &is_wanted, &mut |_| {})).transpose()
+    }
+
+    /// `None` if the user has not measured this hazard.
+    fn of(&self, hazard: Hazard, advised: Option<&AdviceResult>) -> Option<FaultHeadroom> {
+        let measured = stated_amount(hazard, self.advice)?;
+        let column = self.limits.of_data().find(|it| Some(it.faults) == HazardFacts::of(hazard).column);
+        let result = advised.and_then(|it| it.row(hazard));
+        let mut headroom = least_headroom(result, column, measured);
+        let has_unused_value = advised.is_some_and(|it| it.not_as_given().next().is_some());
+        if has_unused_value && matches!(headroom, Headroom::Left(_) | Headroom::Unlimited) {
+            headroom = Headroom::NotPromised;
+        }
+
+        let vocabulary = self.job.what_if.catalogue.vocabulary();
+        let steps = Steps::of(self.row, &vocabulary);
+        let is_confirmed =
+            |it: &&HazardResult| it.hazard == hazard && it.remedy.as_ref().is_some_and(|it| it.confirmed);
+        let mut proposals = advised.into_iter().flat_map(AdviceResult::proposals);
+        let proposed =
+            proposals.find(|it| it.rows.iter().any(is_confirmed)).and_then(|it| steps.with(&it.changes));
+        let restored = match column {
+            Some(column) => self.confirmed_in(column, Span(measured), proposed, &steps),
+            None => proposed,
+        };
+        let changes = restored.as_ref().map(|it| steps.changes(it)).unwrap_or_default();
+        Some(FaultHeadroom { hazard, measured, headroom, changes, restored })
+    }
+
+    /// The `proposed` change if it also gives the wanted headroom in this column of the table, or else a longer lease that does.
+    fn confirmed_in(
+        &self,
+        column: &ColumnLimit,
+        measured: Span,
+        proposed: Option<JobRow>,
+        steps: &Steps<'_>,
+    ) -> Option<JobRow> {
+        let needed = measured + self.advice.headroom.unwrap_or_default();
+        let is_enough = |tolerated: &Tolerated| match tolerated {
+            // A margin has two digits, so the needed size may lie between its safe and its failing size.
+            Tolerated::Margin(margin) => margin.tolerated() >= measured.0 && margin.breaks >= Some(needed.0),
+            other => *other == Tolerated::All,
+        };
+        let mut candidates = Vec::from_iter(proposed);
+        if !is_enough(&column.tolerated) && self.row.is_shipped_model(self.job.what_if.catalogue) {
+            let wanted = measured + self.advice.headroom.unwrap_or(measured);
+            candidates.extend(steps.for_deficit(wanted.saturating_sub(column.safe_size()?)));
+        }
+        candidates.into_iter().find(|changed| {
+            let tolerated = self.job.tolerated_by(changed, (column.faults, GuardedHarm::Data), is_enough);
+            tolerated.is_some() && self.job.what_if.works(changed)
+        })
+    }
+}
+
+/// The table has more clients and more targets, and the search around a measurement also counts two holders as harm. So the
+/// worse result counts.
+fn least_headroom(result: Option<&HazardResult>, column: Option<&ColumnLimit>, measured: u64) -> Headroom {
+    let in_table = column.and_then(|column| match &column.tolerated {
+        Tolerated::All if result.is_some() => None,
+        Tolerated::All if measured <= column.tried.0 => Some(Headroom::Left(column.tried.0 - measured)),
+        Tolerated::All | Tolerated::Unknown(_) => Some(Headroom::NotPromised),
+        Tolerated::Margin(margin) => Some(match margin.tolerated() {
+            0 => Headroom::None,
+            safe if safe < measured => Headroom::Short(measured - safe),
+            safe => Headroom::Left(safe - measured),
+        }),
+    });
+    let both = result.map(|it| it.headroom).into_iter().chain(in_table);
+    both.min_by_key(|it| (it.rank(), it.size())).unwrap_or(Headroom::NotPromised)
+}

@@ -1,0 +1,139 @@
+//! Holds the locks of a job file against all their floors, and against an earlier run.
+
+use super::causes::Causes;
+use super::hazards::{HeadroomLoss, headroom_losses};
+use super::losses::{losses, notices};
+use super::writing::{Accept, with_floors};
+use super::{GuardResult, GuardedLock, Measured, Notice, NoticeLevel};
+use crate::file::LoadedJob;
+use crate::margins::limits::LockLimits;
+use crate::margins::table::SearchedJob;
+use crate::rows::untested_workload;
+use crate::views::advise::AdviceResult;
+use fencepost_scenario::Advice;
+use fencepost_sweep::Refused;
+use fencepost_sweep::store::SettingChange;
+
+pub struct Guard {
+    pub job: LoadedJob,
+    /// The file as it was read.
+    pub text: String,
+    pub baseline: Option<Baseline>,
+    pub accept: Option<Accept>,
+    /// Describes a broken floor that stands directly under `[floor]`.
+    pub describe: fn(&Advice, &HeadroomLoss) -> String,
+}
+
+/// The locks of an earlier version of the file, each with its limits.
+pub type Baseline = Vec<(GuardedLock, LockLimits)>;
+
+impl Guard {
+    /// Whether there is anything to hold the locks against.
+    pub fn judges(&self) -> bool {
+        let has_floors = locks_of(&self.job).iter().any(|it| it.floors.len() + it.other_floors.len() > 0);
+        self.baseline.is_some() || self.accept.is_some() || has_floors
+    }
+
+    /// `limits` and `advised` have one entry for each lock of the file.
+    pub(crate) fn judge(
+        &self,
+        searched: &SearchedJob<'_>,
+        limits: &[LockLimits],
+        advised: &[Option<AdviceResult>],
+    ) -> Result<GuardResult, Refused> {
+        assert_eq!([limits.len(), advised.len()], [self.job.file.locks.len(); 2]);
+        let is_stopped = searched.what_if.stop.is_raised();
+        let accepted_text = if is_stopped { None } else { self.accepted_text(limits)? };
+        let read = |text| LoadedJob::of_text(searched.what_if.catalogue, &self.job.path, text);
+        let accepted = accepted_text.as_deref().map(read).transpose()?;
+        let job = accepted.as_ref().unwrap_or(&self.job);
+        let mut result = GuardResult {
+            file: job.path.display().to_string(),
+            is_judged: self.judges(),
+            locks: locks_of(job),
+            regressions: Vec::new(),
+            notices: Vec::new(),
+            accepted_text,
+        };
+        if is_stopped || !result.is_judged {
+            return Ok(result);
+        }
+        self.judge_margins(&mut result, searched, job, limits);
+        for ((lock, guarded), advised) in job.file.locks.iter().zip(&result.locks).zip(advised) {
+            result.notices.extend(self.other_floors(&lock.advice, guarded, advised.as_ref()));
+        }
+        if let Some(name) = untested_workload(&job.file.job) {
+            let text = format!(
+                "the workload `{name}` was not run, so these margins are those of an update of one row"
+            );
+            result.notices.push(result.locks[0].notice(NoticeLevel::Warning, "workload", text));
+        }
+        Ok(result)
+    }
+
+    fn judge_margins(
+        &self,
+        result: &mut GuardResult,
+        job: &SearchedJob<'_>,
+        file: &LoadedJob,
+        limits: &[LockLimits],
+    ) {
+        let mut earlier =
+            Vec::from_iter(self.baseline.iter().flatten().map(|(lock, limits)| Measured { lock, limits }));
+        // A file's only lock is the same one, even if its library has changed.
+        let is_only_lock = limits.len() == 1 && earlier.len() == 1;
+        for (index, (lock, limits)) in result.locks.iter().zip(limits).enumerate() {
+            let now = Measured { lock, limits };
+            let before = earlier.iter().position(|it| is_only_lock || it.lock.name == lock.name);
+            let before = before.map(|position| earlier.remove(position));
+            let changes = before.map(|it| SettingChange::between(&it.lock.values, &lock.values));
+            let causes = Causes { job, index, lock, file };
+            result.regressions.extend(causes.of(losses(now, before), changes.unwrap_or_default()));
+            result.notices.extend(notices(now, before));
+        }
+        for gone in earlier {
+            let text =
+                format!("`{}` was removed from the file, so nothing guards it any more", gone.lock.name);
+            result.notices.push(result.locks[0].notice(NoticeLevel::Warning, "lock", text));
+        }
+    }
+
+    /// Checks the floors that stand directly under `[floor]`.
+    fn other_floors(
+        &self,
+        advice: &Advice,
+        lock: &GuardedLock,
+        advised: Option<&AdviceResult>,
+    ) -> Vec<Notice> {
+        if lock.other_floors.is_empty() {
+            return Vec::new();
+        }
+        let Some(advised) = advised else {
+            let text = "`[floor]` cannot be checked; `fencepost advise` says why".to_owned();
+            return vec![lock.notice(NoticeLevel::Unclear, "floor", text)];
+        };
+        let failure = |loss: &HeadroomLoss| {
+            lock.notice(
+                NoticeLevel::Failure,
+                &format!("floor.{}", loss.hazard),
+                (self.describe)(advice, loss),
+            )
+        };
+        headroom_losses(advice, advised, None).iter().map(failure).collect()
+    }
+
+    fn accepted_text(&self, limits: &[LockLimits]) -> Result<Option<String>, Refused> {
+        let Some(accept) = self.accept else { return Ok(None) };
+        let text = with_floors(&self.text, &self.job, limits, accept).ok_or_else(|| {
+            Refused::bad(
+                format!("the floors of `{}` cannot be changed", self.job.path.display()),
+                "edit them by hand",
+            )
+        })?;
+        Ok(Some(text).filter(|text| *text != self.text))
+    }
+}
+
+fn locks_of(job: &LoadedJob) -> Vec<GuardedLock> {
+    job.file.locks.iter().map(|lock| GuardedLock::of(job, lock)).collect()
+}

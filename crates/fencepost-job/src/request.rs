@@ -1,0 +1,135 @@
+//! A question about a job: its locks, where it comes from, and how much of the answer is wanted.
+
+use crate::changes::cures::with_cures;
+use crate::file::LoadedJob;
+use crate::guard::judge::Guard;
+use crate::guard::writing::{Accept, new_file, with_floors};
+use crate::margins::limits::LockLimits;
+use crate::rows::{JobRow, untested_workload};
+use crate::scenarios::faults::JobScenario;
+use crate::scenarios::times::Times;
+use fencepost_model::FaultKind;
+use fencepost_scenario::{Job, Variant, parse};
+use fencepost_sweep::job::{apply_job, side_effects};
+use fencepost_sweep::{Catalogue, Harm, Refused, SelectedScenario, Selection};
+use std::path::Path;
+
+/// The parts of the answer to compute. Each includes those before it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Wanted {
+    /// The margins and, for a job file, the headroom and the verdict on its floors.
+    Table,
+    /// The choice of a row, which needs runs with mixed faults.
+    Recommendation,
+    /// Trials of other settings, and maintenance operations.
+    Everything,
+}
+
+pub struct Request {
+    pub rows: Vec<JobRow>,
+    /// Whether the user has named the locks, and so presumably runs them.
+    pub are_named: bool,
+    /// Sentences about values that are not used as given.
+    pub(crate) notes: Vec<String>,
+    source: Source,
+}
+
+enum Source {
+    /// The job as the text of a file. Nothing is held against floors.
+    Locks(String),
+    File(Box<Guard>),
+}
+
+impl Request {
+    pub fn of_locks(catalogue: &Catalogue, named: &[Variant], job: Job) -> Result<Request, Refused> {
+        let (vocabulary, mut locks) = (catalogue.vocabulary(), named.to_vec());
+        let mut notes =
+            Vec::from_iter(apply_job(&job, &mut locks, &vocabulary)?.into_iter().map(|(_, note)| note));
+        notes.extend(named.iter().zip(&locks).filter_map(|(before, lock)| side_effects(&job, before, lock)));
+        let rows = Vec::from_iter(locks.into_iter().map(|lock| JobRow { job, lock, cure_of: None }));
+        let source = Source::Locks(new_file(named, &rows, &vocabulary));
+        Ok(Request::new(catalogue, rows, notes, source))
+    }
+
+    pub fn of_file(catalogue: &Catalogue, guard: Guard) -> Result<Request, Refused> {
+        let (rows, notes) = (guard.job.rows(catalogue)?, guard.job.notes.clone());
+        Ok(Request::new(catalogue, rows, notes, Source::File(Box::new(guard))))
+    }
+
+    /// The job of a file, without its floors and its headroom. `None` if no recommendation can follow from its table.
+    pub fn for_recommendation(catalogue: &Catalogue, file: &LoadedJob) -> Option<Request> {
+        let rows = file.rows(catalogue).ok()?;
+        let can_be_recommended = |row: &JobRow| {
+            row.is_shipped_model(catalogue)
+                && !row.lock.is_semaphore()
+                && untested_workload(&row.job).is_none()
+        };
+        let source = Source::Locks(file.text.clone());
+        rows.iter().all(can_be_recommended).then(|| Request::new(catalogue, rows, Vec::new(), source))
+    }
+
+    fn new(catalogue: &Catalogue, rows: Vec<JobRow>, mut notes: Vec<String>, source: Source) -> Request {
+        notes.extend(rows.iter().find_map(shortened_work));
+        let mut request = Request { rows, are_named: true, notes, source };
+        // A file with floors runs in CI, where cures would only cost time. For another workload, they would mislead.
+        if !request.is_judged() && untested_workload(&request.rows[0].job).is_none() {
+            request.rows = with_cures(&request.rows, &catalogue.vocabulary());
+        }
+        request
+    }
+
+    /// `None` unless the job comes from a file.
+    pub fn guard(&self) -> Option<&Guard> {
+        match &self.source {
+            Source::File(guard) => Some(guard),
+            Source::Locks(_) => None,
+        }
+    }
+
+    /// Whether the locks are held against floors or an earlier run.
+    pub fn is_judged(&self) -> bool {
+        self.guard().is_some_and(Guard::judges)
+    }
+
+    /// A job file for `path` that has these limits as floors. `None` if the job comes from a file, or has something that
+    /// no job file can state, such as a planted bug.
+    pub fn job_file(&self, catalogue: &Catalogue, path: &Path, limits: &[LockLimits]) -> Option<String> {
+        let Source::Locks(text) = &self.source else { return None };
+        let job = LoadedJob::of_text(catalogue, path, text).ok()?;
+        with_floors(text, &job, limits, Accept::Stronger)
+    }
+
+    /// The scenarios as files of this folder, except those whose target no lock has.
+    /// Faults may do any harm outside the claims, but the work alone may not.
+    pub fn selection(&self, catalogue: &Catalogue, folder: &Path) -> Result<Selection, Refused> {
+        let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
+        for (kind, id, _) in JobScenario::ALL {
+            let called = folder.join(format!("{id}.toml")).display().to_string();
+            let scenario = parse(id, &called, &kind.text(&self.rows, &vocabulary), &vocabulary)?;
+            let lacks_target =
+                |kind: &FaultKind| scenario.variants[0].unused.iter().any(|it| it.key == kind.word());
+            if scenario.fault_kinds().iter().any(lacks_target) {
+                continue;
+            }
+            selection.scenarios.push(SelectedScenario {
+                variants: (0..scenario.variants.len()).collect(),
+                scenario,
+                called,
+            });
+        }
+        selection.expect_nothing(catalogue);
+        let calm =
+            selection.scenarios.iter_mut().filter(|chosen| chosen.scenario.id == JobScenario::Work.word());
+        for allowed in calm.flat_map(|chosen| chosen.scenario.expect.may_break.values_mut()) {
+            allowed.retain(|property| Harm::of_property(property) > Harm::Exclusion);
+        }
+        Ok(selection)
+    }
+}
+
+fn shortened_work(row: &JobRow) -> Option<String> {
+    let Times { work, struck_work, .. } = Times::of(&row.job, &row.lock);
+    (struck_work < work).then(|| {
+        format!("only the runs without a fault have the whole work of {work}; in the others, it ends once a fault has had all its effects")
+    })
+}

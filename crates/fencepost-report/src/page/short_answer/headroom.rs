@@ -1,0 +1,26 @@
+//! Words the headroom over the faults that the user has measured.
+
+use crate::advice::{hazard_amount, hazard_name, headroom_in_words};
+use crate::setting_changes::changes_in_words;
+use fencepost_job::advise::Headroom;
+use fencepost_job::{FaultHeadroom, JobAnswer, RowAnswer};
+
+pub(super) const HEADING: &str = "How much headroom is there over your measurements?";
+
+pub(super) fn rows(job: &JobAnswer) -> Vec<(String, String)> {
+    let of_row = |row: &RowAnswer| {
+        Vec::from_iter(super::limits::labelled(&row.name, row.headroom.iter().map(line).collect()))
+    };
+    job.rows.iter().flat_map(of_row).collect()
+}
+
+fn line(fault: &FaultHeadroom) -> String {
+    let FaultHeadroom { hazard, measured, headroom, changes, .. } = fault;
+    let remedy = match headroom {
+        _ if !changes.is_empty() => format!("; {} restores the headroom", changes_in_words(changes)),
+        Headroom::Short(_) | Headroom::None => format!("; {}", super::limits::NO_HELP),
+        _ => String::new(),
+    };
+    let size = hazard_amount(*hazard, *measured);
+    format!("{} ({size}): {}{remedy}", hazard_name(*hazard), headroom_in_words(*hazard, *headroom))
+}

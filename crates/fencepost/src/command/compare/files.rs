@@ -1,0 +1,71 @@
+//! The files that `compare` writes beside its results: scenarios, operations and the job file.
+
+use crate::output::print_stderr;
+use crate::output_file::save;
+use fencepost_job::file::{FILE, read_text};
+use fencepost_job::{JobAnswer, OperationEffect, Request};
+use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
+use fencepost_sweep::store::StoredRow;
+use fencepost_sweep::{Catalogue, Refused, SelectedScenario, Selection};
+use std::path::Path;
+
+/// Writes a new job file to the folder, or the accepted floors to the user's own.
+pub(super) fn save_job_file(
+    catalogue: &Catalogue,
+    request: &Request,
+    answer: &JobAnswer,
+    folder: &Path,
+) -> Result<(), Refused> {
+    let Some((guard, result)) = request.guard().zip(answer.guard.as_ref()) else {
+        let path = folder.join(FILE);
+        let text = request.job_file(catalogue, &path, &answer.named_limits());
+        return text.map_or(Ok(()), |text| save(&path, &text));
+    };
+    if guard.accept.is_some() && read_text(&guard.job.path)? != guard.text {
+        return Err(Refused::bad(format!("`{}` was changed during the run", result.file), "run it again"));
+    }
+    if let Some(text) = &result.accepted_text {
+        save(&guard.job.path, text)?;
+        print_stderr(&format!("Updated  {}\n", result.file));
+    }
+    Ok(())
+}
+
+/// Writes the scenario of each operation that was not harmless.
+pub(super) fn save_operations(answer: &JobAnswer, folder: &Path) -> Result<(), Refused> {
+    for row in &answer.rows {
+        let mut harmful = row.operations.iter().filter(|it| it.effect != OperationEffect::NoHarm);
+        harmful.try_for_each(|it| save_with_folder(&folder.join(it.file(&row.name)), &it.scenario))?;
+    }
+    Ok(())
+}
+
+/// Writes each scenario, and lets it tolerate the harms that were found and allowed. So it fails if anything gets worse.
+pub(super) fn save_scenarios(selection: &Selection, rows: &[StoredRow]) -> Result<(), Refused> {
+    for SelectedScenario { scenario, .. } in &selection.scenarios {
+        let changes =
+            Vec::from_iter(rows.iter().filter(|row| row.head.scenario == scenario.id).flat_map(tolerated));
+        let path = Path::new(&scenario.path);
+        save_with_folder(
+            path,
+            &accept(scenario.text(), &changes).expect("the scenario was parsed from this text"),
+        )?;
+    }
+    Ok(())
+}
+
+fn save_with_folder(path: &Path, text: &str) -> Result<(), Refused> {
+    let created = path.parent().map_or(Ok(()), std::fs::create_dir_all);
+    created.map_err(|error| Refused::unwritable(path, error, "name another folder with `--out`"))?;
+    save(path, text)
+}
+
+fn tolerated(row: &StoredRow) -> impl Iterator<Item = ExpectationChange> {
+    let is_found = |name: &String| row.search.iter().flat_map(|it| &it.found).any(|it| it.property == *name);
+    let broken = row.properties.iter().filter(move |it| it.broken > 0 || is_found(&it.property));
+    broken.filter(|it| row.head.expect.may_break.contains(&it.property)).map(|it| ExpectationChange {
+        variant: row.head.variant.clone(),
+        property: it.property.clone(),
+        expected: NewExpectation::MayBreak,
+    })
+}
