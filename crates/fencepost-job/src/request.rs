@@ -9,10 +9,14 @@ use crate::rows::{JobRow, untested_workload};
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::Times;
 use fencepost_model::FaultKind;
+use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_scenario::{Job, Variant, parse};
 use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::{Catalogue, Harm, Refused, SelectedScenario, Selection};
 use std::path::Path;
+
+/// The number of renewals in one lease beyond which they take most of the time.
+const MANY_RENEWALS: u64 = 30;
 
 /// The parts of the answer to compute. Each includes those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -61,11 +65,25 @@ impl Request {
         let rows = file.rows(catalogue).ok()?;
         let can_be_recommended = |row: &JobRow| {
             row.is_shipped_model(catalogue)
+                && row.lock.lease().is_none_or(|lease| JOB_TIMES.contains(&lease))
                 && !row.lock.is_semaphore()
                 && untested_workload(&row.job).is_none()
         };
         let source = Source::Locks(file.text.clone());
         rows.iter().all(can_be_recommended).then(|| Request::new(catalogue, rows, Vec::new(), source))
+    }
+
+    /// A sentence for each named lock whose table may take minutes, because it has to simulate so many renewals.
+    pub fn slow_locks(&self) -> Vec<String> {
+        let sentence = |row: &JobRow| {
+            let (name, lease, renewal) = (&row.lock.name, row.lock.lease()?, row.lock.renewal()?);
+            (lease > renewal.saturating_mul(MANY_RENEWALS)).then(|| {
+                format!(
+                    "{name} renews every {renewal} under a lease of {lease}, so its table may take minutes"
+                )
+            })
+        };
+        self.rows.iter().filter(|row| row.cure_of.is_none()).filter_map(sentence).collect()
     }
 
     fn new(catalogue: &Catalogue, rows: Vec<JobRow>, mut notes: Vec<String>, source: Source) -> Request {
@@ -130,6 +148,8 @@ impl Request {
 fn shortened_work(row: &JobRow) -> Option<String> {
     let Times { work, struck_work, .. } = Times::of(&row.job, &row.lock);
     (struck_work < work).then(|| {
-        format!("only the runs without a fault have the whole work of {work}; in the others, it ends once a fault has had all its effects")
+        format!(
+            "work of {work} is shortened as the settings show, because any fault has had its effects by then"
+        )
     })
 }

@@ -170,7 +170,7 @@ impl SqlServer {
             return;
         }
         let next = world.mono() + Span(self.settings.detect.0 / HEARTBEATS);
-        world.timer(next, HEARTBEAT);
+        world.detector_timer(next, HEARTBEAT, self.settings.detect.saturating_mul(3));
         if self.log.heartbeat(world) {
             self.report_table(world);
             world.promoted();

@@ -72,7 +72,7 @@ impl JobScenario {
 
     fn schedule(self, times: Times) -> Schedule {
         let Times { lease, start, election, .. } = times;
-        let work = if self == JobScenario::Work { times.work } else { times.struck_work };
+        let work = if self == JobScenario::Work { times.calm_work } else { times.struck_work };
         let pace = lease.max(Span::from_secs(2));
         let two_tenures = (start + work).saturating_mul(2);
         let length = match self {

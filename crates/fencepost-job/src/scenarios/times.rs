@@ -1,5 +1,6 @@
 //! The times of a job's scenarios.
 
+use crate::missing::span_of;
 use fencepost_model::Span;
 use fencepost_scenario::{Job, Variant};
 
@@ -13,6 +14,8 @@ pub(super) const LEAST_FAULT: Span = Span::from_secs(8);
 pub(super) const LONG_LEASE: Span = Span::from_secs(60);
 /// Work is never shortened below this, because some timers of clients and servers do not follow the lease.
 const LEAST_SHORTENED_WORK: Span = Span::from_secs(120);
+/// Runs without a fault are few, so their work can be this many times longer.
+const CALM_FACTOR: u64 = 5;
 
 /// The times of one lock's scenarios. They follow from that lock and the job, and never from another lock.
 #[derive(Clone, Copy, PartialEq)]
@@ -22,6 +25,8 @@ pub(crate) struct Times {
     pub work: Span,
     /// The longest work in runs with faults. It is shorter than `work` if that lasts for many leases.
     pub struck_work: Span,
+    /// The same for the runs without a fault, which outlast every timer of the lock.
+    pub calm_work: Span,
     pub largest_fault: Span,
     /// The time until a lock is first granted.
     pub start: Span,
@@ -39,10 +44,12 @@ impl Times {
         let largest_fault = for_lock.max(job.largest_fault.unwrap_or_default());
         let extra_latency = job.latency.unwrap_or_default().saturating_sub(USUAL_LATENCY);
         let work = job.work.unwrap_or(percent(lease, 15));
+        let struck_work = longest_telling_work(lock, work, largest_fault).map_or(work, |most| work.min(most));
         Times {
             lease,
             work,
-            struck_work: longest_telling_work(lock, work, largest_fault).map_or(work, |most| work.min(most)),
+            struck_work,
+            calm_work: work.min(struck_work.saturating_mul(CALM_FACTOR) + longest_timer(lock)),
             largest_fault,
             start: Span::from_secs(1) + extra_latency.saturating_mul(20),
             election: lock.renewal().filter(|_| lock.server_count() > 1).unwrap_or_default().min(LONG_LEASE),
@@ -57,6 +64,10 @@ fn longest_telling_work(lock: &Variant, work: Span, largest_fault: Span) -> Opti
     let renewal_stops = lock.features().service_level?.max_hold.filter(|most| *most < work);
     let effects = largest_fault.saturating_mul(2) + takeover + renewal_stops.unwrap_or_default();
     Some(whole_seconds(effects).max(LEAST_SHORTENED_WORK))
+}
+
+fn longest_timer(lock: &Variant) -> Span {
+    lock.settings.iter().filter_map(|(name, _)| span_of(lock, name)).max().unwrap_or_default()
 }
 
 /// The longest work under this lock.

@@ -151,10 +151,17 @@ impl<'a> ServerContext<'a> {
         self.state.skips_futile_ticks()
     }
 
-    /// Whether this run skips idle time under a long lease.
+    /// Like [`timer`](Self::timer), for the pings of a failure detector that has dealt with any fault within `settles_in`.
+    /// Under a long lease, an idle period can postpone it. Returns whether that has happened.
     #[doc(hidden)]
-    pub fn skips_long_waits(&self) -> bool {
-        self.state.skips_long_waits()
+    pub fn detector_timer(&mut self, at: Mono, timer: u32, settles_in: Span) -> bool {
+        /// Pings go on for this long after any news, so that a fault near a client's step meets them in any phase.
+        const LEAST_QUIET: Span = Span::from_secs(10);
+        if !self.state.skips_long_waits() || self.time_since_fault() <= settles_in {
+            self.timer(at, timer);
+            return false;
+        }
+        self.state.set_repeating_timer(self.process, at, TimerAction::Server(timer), LEAST_QUIET)
     }
 
     /// The time since a fault last began or ended. It may only decide how soon a repeating timer settles.

@@ -5,7 +5,7 @@
 use super::FailoverMessage;
 use super::discovery::WhoIsPrimary;
 use super::nodes::Nodes;
-use crate::stores::kv::server::arm;
+use crate::stores::kv::server::{arm, next_beat};
 use fencepost_model::{FaultKind, Mono, ProcessId, Span};
 use fencepost_sim::{DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
@@ -148,7 +148,9 @@ impl Server for FailoverManager {
     fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
         self.check(world);
         self.nodes.ping(world);
-        arm(world, self.check_interval(), 0);
+        let next = next_beat(world, self.check_interval());
+        let FailoverTimes { detect, promote, redirect } = self.times;
+        world.detector_timer(next, 0, (detect + promote + redirect).saturating_mul(2));
     }
 
     fn datagram(&mut self, world: &mut ServerContext<'_>, from: ProcessId, body: Box<dyn Any>) {

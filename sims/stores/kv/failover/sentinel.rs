@@ -7,7 +7,7 @@ use super::FailoverMessage;
 use super::discovery::WhoIsPrimary;
 use super::election::{ElectionState, leader};
 use super::nodes::Nodes;
-use crate::stores::kv::server::arm;
+use crate::stores::kv::server::{arm, next_beat};
 use fencepost_model::{Fault, FaultKind, Mono, ProcessId, Span};
 use fencepost_sim::{DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
@@ -76,6 +76,8 @@ pub struct Sentinel {
     alarm: u32,
     /// Whether that timer leaves out checks that would do nothing.
     skips_checks: bool,
+    /// Whether an idle period has postponed that timer, so that its delay is no sign of a pause.
+    is_postponed: bool,
 }
 
 /// Another sentinel, as this one sees it.
@@ -127,6 +129,7 @@ impl Sentinel {
             syncs: 0,
             alarm: 0,
             skips_checks: false,
+            is_postponed: false,
         }
     }
 
@@ -163,10 +166,14 @@ impl Sentinel {
         self.skips_checks = world.skips_futile_ticks() && self.is_calm_until(last_skipped);
         if self.skips_checks {
             self.checked_at = last_skipped;
-            world.timer(next_message, self.alarm);
-        } else {
-            arm(world, CHECK_INTERVAL, self.alarm);
         }
+        let next = if self.skips_checks { next_message } else { next_beat(world, CHECK_INTERVAL) };
+        let mut settles_in = self.settings.down_after + REPLICA_FOR + TILT_FOR;
+        if self.failover.is_some() || self.is_objectively_down(world.mono()) {
+            // A failed attempt is repeated after two time-outs. This leaves room for three attempts.
+            settles_in += self.settings.failover_timeout.saturating_mul(6);
+        }
+        self.is_postponed = world.detector_timer(next, self.alarm, settles_in);
     }
 
     fn resume_checks_unless_calm(&mut self, world: &mut ServerContext<'_>) {
@@ -179,7 +186,7 @@ impl Sentinel {
 
     fn check(&mut self, world: &mut ServerContext<'_>) {
         let now = world.mono();
-        if now > self.checked_at + TILT_AT && self.checked_at > Mono(0) {
+        if now > self.checked_at + TILT_AT && self.checked_at > Mono(0) && !self.is_postponed {
             self.tilted_until = now + TILT_FOR;
         }
         self.checked_at = now;

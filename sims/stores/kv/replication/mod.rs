@@ -6,14 +6,12 @@ mod primary;
 mod replica;
 mod role;
 
-use super::RequiredCopies;
-pub(super) use message::{CommandWithWait, FromPrimary, FromReplica};
-use primary::WAIT_TIMER;
-
-use super::Answer;
+use super::{Answer, RequiredCopies};
 use fencepost_model::{Mono, ProcessId, Span};
 use fencepost_sim::{LinkId, ReplyTo};
 use history::ReplicationStream;
+pub(super) use message::{CommandWithWait, FromPrimary, FromReplica};
+use primary::WAIT_TIMER;
 
 /// Time between two checks of the links. At each one, a replica acknowledges what it has, or tries
 /// to connect (`replicationCron`, once a second).
@@ -38,6 +36,7 @@ pub(super) struct Replication {
     waiters: Vec<Waiter>,
     waiters_so_far: u32,
     cron_ticks: u64,
+    is_cron_postponed: bool,
 }
 
 enum OutgoingMessage {
@@ -81,6 +80,7 @@ impl Replication {
             waiters: Vec::new(),
             waiters_so_far: 0,
             cron_ticks: 0,
+            is_cron_postponed: false,
         }
     }
 

@@ -2,8 +2,8 @@
 
 use super::super::KvServer;
 use super::super::failover::{FailoverMessage, ReplicationReport};
-use super::super::server::{ReplicationEvent, arm};
-use super::{CRON, FromPrimary, FromReplica, PING_EVERY, WAIT_TIMER};
+use super::super::server::{ReplicationEvent, arm, next_beat};
+use super::{CRON, FromPrimary, FromReplica, PING_EVERY, TIMEOUT, WAIT_TIMER};
 use fencepost_model::{ProcessId, RowChange};
 use fencepost_sim::ServerContext;
 use std::sync::Arc;
@@ -62,8 +62,13 @@ impl KvServer {
                 if replication.follows.is_none() && replication.cron_ticks % PING_EVERY == 0 {
                     replication.ping_replicas();
                 }
+                if replication.is_cron_postponed {
+                    // The primary's pings were postponed too, and a dead link had timed out before that.
+                    replication.upstream.heard = world.mono();
+                }
                 replication.maintain_upstream(world);
-                arm(world, CRON, CRON_TIMER);
+                let next = next_beat(world, CRON);
+                replication.is_cron_postponed = world.detector_timer(next, CRON_TIMER, TIMEOUT + CRON + CRON);
             }
             ReplicationEvent::Timer(timer) => self.end_wait(timer - WAIT_TIMER),
         }

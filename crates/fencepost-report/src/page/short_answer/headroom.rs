@@ -2,7 +2,7 @@
 
 use crate::advice::{hazard_amount, hazard_name, headroom_in_words};
 use crate::setting_changes::changes_in_words;
-use fencepost_job::advise::Headroom;
+use fencepost_job::advise::{Headroom, MissingFigure};
 use fencepost_job::{FaultHeadroom, JobAnswer, RowAnswer};
 
 pub(super) const HEADING: &str = "How much headroom is there over your measurements?";
@@ -19,6 +19,9 @@ fn line(fault: &FaultHeadroom) -> String {
     let remedy = match headroom {
         _ if !changes.is_empty() => format!("; {} restores the headroom", changes_in_words(changes)),
         Headroom::Short(_) | Headroom::None => format!("; {}", super::limits::NO_HELP),
+        Headroom::NotKnown(MissingFigure::Deployment) => {
+            " with keys such as `replicas` and `persistence`, or `replication`".to_owned()
+        }
         _ => String::new(),
     };
     let size = hazard_amount(*hazard, *measured);

@@ -55,6 +55,7 @@ pub(super) fn compare(
         return Ok(Exit::AsExpected);
     }
 
+    request.slow_locks().iter().for_each(|note| print_stderr(&format!("note: {note}\n")));
     let stopwatch = Stopwatch::start();
     let storage = open(catalogue, &folder, &selection, options, supervision)?;
     let store = &storage.store;
@@ -88,6 +89,10 @@ pub(crate) fn recommendation(
     stop: &StopFlag,
 ) -> Result<Option<Verdict>, ReplayError> {
     let Some(request) = Request::for_recommendation(catalogue, file) else { return Ok(None) };
+    if let Some(why) = request.slow_locks().first() {
+        print_stderr(&format!("note: run `fencepost compare` for a recommendation; {why}\n"));
+        return Ok(None);
+    }
     let folder = Folder::temporary(&supervision.began());
     let Ok(selection) = request.selection(catalogue, &folder.path().join(SCENARIO_FOLDER)) else {
         return Ok(None);
