@@ -4,7 +4,7 @@
 use crate::Needs;
 use fencepost_model::{
     Alternative, Assumption, Bound, Bounds, Claim, ClaimContext, Descriptor, EndReason, Features, LockKind,
-    Plan, Quantity, ServiceLevel, Site, Span, property_name,
+    Plan, Quantity, ServiceLevel, SettingValue, Site, Span, property_name,
 };
 
 /// The rules of a run. They depend on the variant and the workload but not on the seed, so a sweep
@@ -66,7 +66,11 @@ pub(crate) const MESSAGES_PER_CALL: u64 = 6;
 /// An eighth of the time in which a dead holder loses the lock; zero unless the plan skips idle time.
 fn longest_idle(descriptor: &Descriptor, plan: &Plan) -> Span {
     let bounds = (descriptor.bounds)(&plan.variant.settings);
-    let takeover = bounds.map_or(plan.progress_bound, |bounds| bounds.dead_holder);
+    let lease = match plan.variant.settings.get("ttl") {
+        Some(SettingValue::Span(lease)) if plan.format > 4 => *lease,
+        _ => Span::ZERO,
+    };
+    let takeover = bounds.map_or(plan.progress_bound.max(lease), |bounds| bounds.dead_holder);
     if plan.workload.skips_idle { Span(takeover.0 / 8) } else { Span::ZERO }
 }
 
@@ -146,6 +150,9 @@ impl Rules {
         let (quorum, is_real) = ((descriptor.quorum)(settings), kind.is_real());
         let is_service = kind.is_service();
         let unseen_lease = if is_real || is_service { needs.lease } else { Span::ZERO };
+        // The scenario's bound has room for idle periods of an eighth of itself, but not for those of a longer lease.
+        let further_idle =
+            bounds.map_or(longest_idle.saturating_sub(Span(plan.progress_bound.0 / 8)), |_| Span::ZERO);
         let replicas =
             (0..u64::BITS).zip(&plan.machines).filter(|(_, it)| quorum > 1 && it.role == "replica");
         Rules {
@@ -157,7 +164,7 @@ impl Rules {
             bounds,
             longest_idle,
             // The lease of a dead holder cannot be seen in such servers, so the bound has to include it.
-            progress_bound: plan.progress_bound + unseen_lease,
+            progress_bound: plan.progress_bound + unseen_lease + further_idle,
             is_real,
             is_service,
             is_store_hidden: false,

@@ -60,7 +60,7 @@ impl Times {
 /// The time in which a fault has had all its effects: it has ended, TCP has delivered what it held up, and a rival has
 /// taken over. Longer work only repeats renewals. `None` if the data sheet does not bound that time.
 fn longest_telling_work(lock: &Variant, work: Span, largest_fault: Span) -> Option<Span> {
-    let takeover = (lock.descriptor.bounds)(&lock.settings)?.dead_holder;
+    let takeover = (lock.descriptor.bounds)(&lock.settings).map(|it| it.dead_holder).or(lock.lease())?;
     let renewal_stops = lock.features().service_level?.max_hold.filter(|most| *most < work);
     let effects = largest_fault.saturating_mul(2) + takeover + renewal_stops.unwrap_or_default();
     Some(whole_seconds(effects).max(LEAST_SHORTENED_WORK))
