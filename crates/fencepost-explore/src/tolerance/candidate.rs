@@ -181,6 +181,7 @@ pub(super) struct Runner<'a> {
     is_out_of_budget: bool,
     /// Whether an outage is the harm in question.
     pub seeks_outage: bool,
+    pub serves_several_harms: bool,
     pub has_unrepeatable_run: bool,
     /// Whether another server has taken over in any run.
     pub has_failover: bool,
@@ -215,6 +216,7 @@ impl<'a> Runner<'a> {
             contested: BTreeSet::new(),
             is_out_of_budget: false,
             seeks_outage: false,
+            serves_several_harms: true,
             has_unrepeatable_run: false,
             has_failover: false,
             has_promotion: false,

@@ -177,6 +177,13 @@ impl<'a> Search<'a> {
         Search { sample, ..self }
     }
 
+    /// Leaves out the runs that could only matter to questions about other harms.
+    #[must_use]
+    pub fn for_one_harm(mut self) -> Self {
+        self.runner.serves_several_harms = false;
+        self
+    }
+
     /// Keeps the runs that the plain twin of this lock need not repeat.
     pub(crate) fn keep_for_twin(&mut self) {
         self.runner.for_twin = Some(TwinRuns::default());

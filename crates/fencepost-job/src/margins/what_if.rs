@@ -126,7 +126,7 @@ impl WhatIf<'_> {
     ) -> Option<T> {
         let scenario = self.scenario(row, scenario)?;
         let target = SearchTarget::new(self.catalogue, &scenario, &row.lock.name, self.runtime).ok()?;
-        let result = read(RowSearch::run(&target, Search::of_scenario(&target, self.stop)));
+        let result = read(RowSearch::run(&target, Search::of_scenario(&target, self.stop).for_one_harm()));
         (!self.stop.is_raised()).then_some(result)
     }
 }

@@ -155,9 +155,10 @@ impl Narrower<'_, '_> {
         let below = self.towards(least, &lead, kind, &suspects)?;
         let has_none_below =
             below.safe == below.breaks || below.safe <= noise(&self.runner.stage.written, kind);
-        // A long crash is harmless only if no other server takes over meanwhile.
-        let may_have_one_above = is_crash(kind) && !self.runner.has_failover;
-        if !(has_none_below && may_have_one_above && self.question.seeks_upper_limit) {
+        // A long crash is harmless only if no other server takes over meanwhile. After a failover, the runs above can
+        // still refute the margins of other harms.
+        let is_useful = !self.runner.has_failover || self.runner.serves_several_harms;
+        if !(has_none_below && is_crash(kind) && self.question.seeks_upper_limit && is_useful) {
             return Ok(below);
         }
         let above = self.towards(most.max(below.breaks), &below.lead, kind, &suspects)?;
