@@ -37,7 +37,7 @@ pub fn costly_commands(program: &Path, cases: &[(&str, f64)], max_megabytes: u64
     Ok(misses)
 }
 
-fn measure(program: &Path, folder: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
+pub fn measure(program: &Path, folder: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
     let result = MeasuredCommand::run(program, folder, arguments)?;
     if result.code != 0 {
         return Err(io::Error::other(format!("`{arguments}` ended with {}", result.code)));

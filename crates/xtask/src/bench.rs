@@ -4,16 +4,13 @@
 //! vary between runs, so they are compared with limits. They are measured on the catalogue's example
 //! `benchmark`, which describes the benchmarks and their names.
 
-use crate::tools::Tools;
-use std::fs;
-use std::io;
-use std::path::{Path, PathBuf};
-use std::process::Command;
-
-use clap::ValueEnum;
-
 use crate::outcome::TaskOutcome;
 use crate::process::{self, BuildRuntime};
+use crate::tools::Tools;
+use clap::ValueEnum;
+use std::path::{Path, PathBuf};
+use std::process::Command;
+use std::{fs, io};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Measurement {
@@ -37,6 +34,8 @@ pub enum Measurement {
     Library,
     /// `compare` with long leases and with each kind of server, beside random runs alone
     Leases,
+    /// `compare` beside an earlier release, which it builds
+    Compare,
     /// The start of a service under the tracer, beside a native start
     Start,
     /// Time and memory of the grid with its margins, of `compare` and of `margin`, beside the random runs alone
@@ -81,6 +80,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Searches => (part, TaskOutcome::of_misses(crate::bench_searches::misses(root))),
         Measurement::Library => (part, TaskOutcome::of_misses(crate::bench_library::misses(root))),
         Measurement::Leases => (part, TaskOutcome::of_misses(crate::bench_leases::misses(root))),
+        Measurement::Compare => (part, TaskOutcome::of_misses(crate::bench_compare::misses(root))),
         Measurement::Grid => (part, TaskOutcome::of_misses(crate::bench_grid::misses(root))),
         Measurement::Verify => (part, TaskOutcome::of_misses(crate::bench_verify::misses(root))),
         Measurement::Page => (part, crate::bench_page::run(root)),

@@ -8,9 +8,7 @@ use crate::cost::MAX_MEGABYTES;
 use crate::process::release_program;
 
 /// Each command with its limit, as a multiple of the baseline's processor time.
-const CASES: [(&str, f64); 9] = [
-    ("compare --lease 30s --work 20s", 8.6),
-    ("compare --lease 10m", 21.0),
+const CASES: [(&str, f64); 7] = [
     ("compare shedlock --lease 30m", 1.0),
     ("compare redisson --work 20s", 0.8),
     ("compare redis-failover", 8.6),

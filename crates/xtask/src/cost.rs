@@ -1,5 +1,6 @@
 //! Measures the time and memory of a command.
 
+use std::ops::Range;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -37,11 +38,22 @@ impl MeasuredCommand {
     }
 }
 
-/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5), which count hundredths.
+/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5).
 fn seconds_of_children() -> io::Result<f64> {
-    let stat = fs::read_to_string("/proc/self/stat")?;
-    let fields = stat.rsplit(')').next().unwrap_or_default().split_whitespace();
-    Ok(fields.skip(13).take(2).filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / 100.0)
+    seconds_in_stat("self", 13..15)
+}
+
+/// The processor time of a running process and of all its descendants.
+pub fn processor_seconds_so_far(pid: &str) -> io::Result<f64> {
+    let of_children: io::Result<f64> = children(pid).split_whitespace().map(processor_seconds_so_far).sum();
+    Ok(seconds_in_stat(pid, 11..15)? + of_children?)
+}
+
+/// Adds up these fields after the name of a process. They count hundredths.
+fn seconds_in_stat(pid: &str, wanted: Range<usize>) -> io::Result<f64> {
+    let stat = fs::read_to_string(format!("/proc/{pid}/stat"))?;
+    let fields = Vec::from_iter(stat.rsplit(')').next().unwrap_or_default().split_whitespace());
+    Ok(fields[wanted].iter().filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / 100.0)
 }
 
 /// The seconds that a command takes, and the most megabytes that all its processes had at once.
@@ -65,8 +77,11 @@ pub fn time_and_memory(command: &mut Command) -> io::Result<(f64, u64)> {
 fn kibibytes(pid: &str) -> u64 {
     let status = fs::read_to_string(format!("/proc/{pid}/smaps_rollup")).unwrap_or_default();
     let own = status.split_once("\nPss:").and_then(|(_, rest)| rest.split_whitespace().next()?.parse().ok());
+    own.unwrap_or(0) + children(pid).split_whitespace().map(kibibytes).sum::<u64>()
+}
+
+/// The ids of a process's children, separated by spaces.
+fn children(pid: &str) -> String {
     let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
-    let children: String =
-        threads.filter_map(|it| fs::read_to_string(it.path().join("children")).ok()).collect();
-    own.unwrap_or(0) + children.split_whitespace().map(kibibytes).sum::<u64>()
+    threads.filter_map(|it| fs::read_to_string(it.path().join("children")).ok()).collect()
 }

@@ -6,6 +6,7 @@
 mod arm;
 mod baseline;
 mod bench;
+mod bench_compare;
 mod bench_grid;
 mod bench_leases;
 mod bench_library;
