@@ -4,10 +4,11 @@ use super::candidate::Candidate;
 use super::trial::Trial;
 use fencepost_model::{Commit, Gate, Verdict};
 use fencepost_scenario::{Scenario, Variant};
+use fencepost_sweep::Harm;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-/// The trials of a fenced lock in which nothing was refused, and nothing broke.
+/// The trials of a fenced lock in which nothing was refused, and nothing broke but progress.
 #[derive(Default)]
 pub(crate) struct TwinRuns(BTreeMap<Key, Trial>);
 
@@ -42,9 +43,13 @@ impl TwinRuns {
         trial: &Trial,
     ) {
         let is_uneventful = trial.runs.iter().all(|(_, run)| {
-            let mut verdicts = run.judgement.properties.iter().map(|report| &report.verdict);
+            let may_depend_on_gate = run.judgement.properties.iter().any(|report| match report.verdict {
+                Verdict::Violated(_) => Harm::of_property(report.property) != Harm::Progress,
+                Verdict::Unclear(_) => true,
+                Verdict::Holds | Verdict::NotOffered => false,
+            });
             let has_refusal = run.judgement.seen.iter().any(|event| event == "write-refused");
-            !has_refusal && !verdicts.any(|it| matches!(it, Verdict::Violated(_) | Verdict::Unclear(_)))
+            !has_refusal && !may_depend_on_gate
         });
         // The random values of the scenario's own runs depend on more than the key says.
         if is_uneventful && !candidate.world.is_seed {
