@@ -217,6 +217,11 @@ impl Rules {
         self.needs.request_timeout.unwrap_or_default().1
     }
 
+    #[doc(hidden)]
+    pub fn has_lease_over(&self, length: Span) -> bool {
+        self.needs.lease > length
+    }
+
     /// The lock's own bounds, or the scenario's if it has none.
     pub fn bounds_in_force(&self) -> Bounds {
         let bound = self.progress_bound;

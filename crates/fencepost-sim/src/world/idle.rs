@@ -11,8 +11,8 @@ use fencepost_check::Rules;
 use fencepost_model::{Instant, Mono, ProcessId, Span};
 use std::rc::Rc;
 
-/// The longest idle period under a lease of 80 s.
-const LONG_PERIOD: Span = Span::from_secs(10);
+/// Up to this lease, the time-outs of clients are of the same order, so the phases of their retries matter.
+const LONG_LEASE: Span = Span::from_secs(80);
 
 #[derive(Default)]
 pub(crate) struct Idle {
@@ -20,6 +20,7 @@ pub(crate) struct Idle {
     longest: Span,
     /// The longest time for the messages of one call.
     call_time: Span,
+    has_long_lease: bool,
     began: Instant,
     /// The end of the current period, or of the last one.
     ends: Instant,
@@ -35,7 +36,12 @@ struct PostponedTimer {
 
 impl Idle {
     pub fn of(rules: &Rules) -> Idle {
-        Idle { longest: rules.longest_idle, call_time: rules.call_time, ..Idle::default() }
+        Idle {
+            longest: rules.longest_idle,
+            call_time: rules.call_time,
+            has_long_lease: rules.has_lease_over(LONG_LEASE),
+            ..Idle::default()
+        }
     }
 
     #[inline(always)]
@@ -55,9 +61,9 @@ impl WorldState {
         self.idle.is_allowed() && self.plan.format > 4
     }
 
-    /// Whether idle periods are so long that background retries would take most of the steps.
+    /// Whether the lease is so long that background retries would take most of the steps.
     pub fn skips_long_waits(&self) -> bool {
-        self.skips_futile_ticks() && self.idle.longest > LONG_PERIOD
+        self.skips_futile_ticks() && self.idle.has_long_lease
     }
 
     /// Sets a timer that an idle period may postpone, once there has been no news for `settles_in` and a call.
