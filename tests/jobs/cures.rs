@@ -95,7 +95,7 @@ fn two_locks_get_their_fixes_and_outages_on_one_screen() {
     let output = project.run("compare PostgreSQL Redisson --out job");
     let text = output
         .expect(0, &["+ version check", "2 h 11 min", "tcp_keepalives_idle 2h → 30s", "idempotency key"]);
-    assert!(text.starts_with("Keep pg-advisory-lock, and write in the lock's own transaction"), "{text}");
+    assert!(text.contains("\nKeep pg-advisory-lock, and write in the lock's own transaction"), "{text}");
     let lines = Vec::from_iter(output.stdout.lines().chain(output.stderr.lines()));
     assert!(text.contains("renamed lock: stop all old clients"), "{text}");
     assert!(lines.len() <= 48 && lines.iter().all(|line| line.chars().count() <= 100), "{text}");

@@ -1,9 +1,11 @@
 //! Tests the way from a named lock to its fix, and to its guard in CI.
 
+mod agreement;
 mod config;
 mod cures;
 mod drawn_pairs;
 mod guard;
+mod one_job;
 mod suites;
 mod workflow;
 

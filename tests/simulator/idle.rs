@@ -60,3 +60,28 @@ fn a_rival_that_arrives_after_the_holder_has_written_loses_nothing() {
     assert!(run("redis", "last-arrives = '70s'", pause, 0).0);
     assert!(!run("redis", "last-arrives = '100s'", pause, 0).0);
 }
+
+/// The server dies long after the failure detectors have begun to rest.
+#[test]
+fn a_resting_failure_detector_fails_over_exactly_if_its_server_dies() {
+    for (lock, setting) in [
+        ("redis-failover", "promotion = 'sentinel'"),
+        ("redis-failover", "promotion = 'managed'"),
+        ("sql-lease", "replication = 'async'"),
+    ] {
+        for fault in ["", "[[fault]]\nat = '20m'\npower-cut = { who = 'leader', restart-after = '25s' }"] {
+            let text = format!(
+                "format = 6\ntitle = 'Idle'\nlength = '30m'\nclients.count = 2\nlock = '{lock}'\n\
+                 settings = {{ ttl = '1h', {setting} }}\n\
+                 workload = {{ hold = '25m', patience = '1h', per-owner = 1, skip-idle = true }}\n{fault}"
+            );
+            let plan = parse_scenario("idle", &text).plan(lock, 0);
+            let [busy, resting] =
+                [4, plan.format].map(|format| run_plan(&fencepost_model::Plan { format, ..plan.clone() }));
+            for run in [&busy, &resting] {
+                assert_eq!(run.judgement.seen.iter().any(|it| it == "failover"), !fault.is_empty(), "{text}");
+            }
+            assert!(resting.steps * 3 < busy.steps, "{} and {} steps: {text}", resting.steps, busy.steps);
+        }
+    }
+}

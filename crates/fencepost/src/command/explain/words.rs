@@ -209,7 +209,7 @@ fn keys(vocabulary: &Vocabulary) -> Vec<Page> {
 
 fn hazards_and_axes() -> impl Iterator<Item = Page> {
     let hazards = Hazard::ALL.iter().map(|(_, name, about)| {
-        Page::new(*name, Category::Hazard, *about).row("where", "results of `fencepost advise`")
+        Page::new(*name, Category::Hazard, *about).row("where", "`[floor]` in a job file")
     });
     let axes = Axis::ALL.iter().map(|(_, name, about)| {
         Page::new(*name, Category::Axis, *about).row("where", "results of `fencepost margin`")

@@ -12,7 +12,7 @@ pub(super) const TEMPLATE: &str = include_str!("advice.toml");
 pub(super) fn new(out: Option<&Path>) -> Result<String, Refused> {
     let path = out.map_or(PathBuf::from(FILE), Path::to_owned);
     write(&path, TEMPLATE)?;
-    Ok(format!("Wrote  {}\nNext   fencepost advise {}\n", path.display(), quoted_path(&path)))
+    Ok(format!("Wrote  {}\nNext   fencepost compare {}\n", path.display(), quoted_path(&path)))
 }
 
 #[cfg(test)]

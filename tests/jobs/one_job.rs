@@ -1,0 +1,97 @@
+//! The job reaches every stage of its answer, and a caller gets only the stages that it asks for.
+
+use super::event;
+use crate::support::{CATALOGUE, INDEX, TempProject};
+use fencepost::StopFlag;
+use fencepost_job::{JobRow, JobScenario, MixedFaults, Request, Tolerated, WhatIf, named_variants};
+use fencepost_model::Span;
+use fencepost_scenario::Job;
+use fencepost_sim::Runtime;
+use fencepost_sweep::Harm;
+
+fn row(lock: &str, lease: u64, work: u64) -> JobRow {
+    let job =
+        Job { lease: Some(Span::from_secs(lease)), work: Some(Span::from_secs(work)), ..Job::default() };
+    let locks = named_variants(&CATALOGUE, &INDEX, &[lock]).unwrap();
+    Request::of_locks(&CATALOGUE, &locks, job).unwrap().rows.remove(0)
+}
+
+fn what_if(stop: &StopFlag) -> WhatIf<'_> {
+    WhatIf { catalogue: &CATALOGUE, runtime: Runtime::best(), stop }
+}
+
+#[test]
+fn only_the_workload_that_was_run_gets_a_recommendation() {
+    let run = |command: &str, workload: &str| {
+        let project = TempProject::new();
+        project.write(
+            "lock.toml",
+            format!(
+                "lock = 'coordinator'\nworkload = '{workload}'\njob = {{ lease = '2s', work = '100ms' }}"
+            ),
+        );
+        project.run(&format!("{command} lock.toml"))
+    };
+    for (command, workload) in [("compare", "transfer"), ("remedies", "counter")] {
+        let text =
+            run(command, workload).expect(0, &["No recommendation", &format!("`{workload}` was not run")]);
+        assert!(
+            ["Keep", "-fenced", "Stops all harm", "UPDATE"].iter().all(|it| !text.contains(it)),
+            "{text}"
+        );
+    }
+    run("compare --accept", "transfer").expect(0, &["the workload `transfer` was not run"]);
+    run("compare", "register").expect(0, &["Keep coordinator, and check its fencing token"]);
+}
+
+#[test]
+fn mixed_faults_have_the_work_and_the_latency_of_the_job() {
+    let stop = StopFlag::new();
+    let mixed = |row: &JobRow| MixedFaults::of(what_if(&stop), row).unwrap();
+    let [short, long] = [2, 20].map(|work| row("coordinator-fenced", 30, work));
+    let slow = JobRow { job: Job { latency: Some(Span::from_millis(200)), ..long.job }, ..long.clone() };
+    let [short, long, slow] = [&short, &long, &slow].map(mixed);
+    assert_eq!([long.lease, long.work], [15, 10].map(|it| Some(Span::from_secs(it))));
+    assert!(short.runs != long.runs && long.runs != slow.runs, "each has the same number of steps");
+}
+
+#[test]
+fn with_several_locks_the_table_comes_first_and_trials_wait_until_they_are_asked_for() {
+    let (project, command) = (TempProject::new(), "compare coordinator optimistic --lease 2s");
+    let short = project.run(command).expect(0, &["name one lock or add `-v`"]);
+    assert!(short.find("Settings:").unwrap() < short.find("\nKeep ").unwrap(), "{short}");
+    assert!(!short.contains("ttl 2s → 4s"), "{short}");
+    project.run(&format!("{command} -v")).expect(0, &["ttl 2s → 4s"]);
+    let whole = event(&project.run(&format!("{command} --format json")), "answer");
+    assert!(whole["rows"][0]["widenings"][0].is_object() && whole["rows"][0]["operations"][0].is_object());
+}
+
+#[test]
+fn shortened_work_has_the_margins_of_the_whole_work() {
+    let (row, stop, project) = (row("redisson", 15, 400), StopFlag::new(), TempProject::new());
+    for scenario in [JobScenario::HolderPauses, JobScenario::ServersLost] {
+        let Tolerated::Margin(shortened) = what_if(&stop).tolerated(&row, scenario, Harm::Data) else {
+            panic!("{scenario:?} does no damage")
+        };
+        let mut file: toml::Table =
+            scenario.text(std::slice::from_ref(&row), &CATALOGUE.vocabulary()).parse().unwrap();
+        let work = std::mem::replace(&mut file["workload"]["hold"]["max"], "400s".into());
+        assert!(work.as_str().unwrap().parse::<Span>().unwrap() < Span::from_secs(200));
+        file["length"] = "820s".into();
+        project.write("whole.toml", file.to_string());
+        let grid = event(&project.run("run whole.toml --grid --ask --format json"), "grid");
+        assert_eq!(grid["cells"][0]["margins"][0]["safe"].as_u64(), shortened.safe, "{scenario:?}");
+    }
+}
+
+/// Redis forgets the lock in a restart. That does no damage if the server stays down until the work is done.
+#[test]
+fn work_within_its_lease_is_never_shortened() {
+    let tolerated = what_if(&StopFlag::new()).tolerated(
+        &row("redis", 3_600, 3_000),
+        JobScenario::ServerCrashes,
+        Harm::Data,
+    );
+    let Tolerated::Margin(margin) = tolerated else { panic!("{tolerated:?}") };
+    assert!(margin.breaks >= Some(Span::from_secs(2_900).0), "{margin:?}");
+}
