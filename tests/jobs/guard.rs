@@ -94,3 +94,25 @@ fn a_wrong_job_is_refused_before_any_run() {
         assert_eq!(project.file_count(), 1);
     }
 }
+
+#[test]
+fn no_headroom_is_promised_beside_a_value_that_was_not_used() {
+    let run = |more: &str| {
+        let project = TempProject::new();
+        project.write(FILE, format!("lock = 'coordinator'\njob = {{ lease = '3s', work = '1s' }}\n[environment]\npause.max = '1s'\n{more}"));
+        project.run("compare lock.toml --accept")
+    };
+    run("").expect(0, &["pause (1s): 900ms left"]);
+    run("failover.lag = '1s'").expect(0, &["pause (1s): not guaranteed", "has no replicas"]);
+}
+
+/// A pause of the primary causes a failover, which loses the lock long before its lease ends.
+#[test]
+fn a_measured_pause_is_held_against_pauses_of_a_client_and_not_of_a_server() {
+    let project = TempProject::new();
+    project.write(FILE, "lock.preset = 'shedlock'\njob = { lease = '12s', work = '2s', servers = 2 }\nenvironment.pause.max = '6s'");
+    let text = project
+        .run("compare lock.toml --accept")
+        .expect(0, &["pause (6s): 3.9s left at a client, but not at a server"]);
+    assert!(!text.contains("beyond the margin"), "{text}");
+}

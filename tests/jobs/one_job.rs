@@ -68,16 +68,16 @@ fn with_several_locks_the_table_comes_first_and_trials_wait_until_they_are_asked
 
 #[test]
 fn shortened_work_has_the_margins_of_the_whole_work() {
-    let (row, stop, project) = (row("redisson", 15, 400), StopFlag::new(), TempProject::new());
+    let (row, stop, project) = (row("redisson", 15, 800), StopFlag::new(), TempProject::new());
     for scenario in [JobScenario::HolderPauses, JobScenario::ServersLost] {
         let Tolerated::Margin(shortened) = what_if(&stop).tolerated(&row, scenario, Harm::Data) else {
             panic!("{scenario:?} does no damage")
         };
         let mut file: toml::Table =
             scenario.text(std::slice::from_ref(&row), &CATALOGUE.vocabulary()).parse().unwrap();
-        let work = std::mem::replace(&mut file["workload"]["hold"]["max"], "400s".into());
-        assert!(work.as_str().unwrap().parse::<Span>().unwrap() < Span::from_secs(200));
-        file["length"] = "820s".into();
+        let work = std::mem::replace(&mut file["workload"]["hold"]["max"], "800s".into());
+        assert!(work.as_str().unwrap().parse::<Span>().unwrap() < Span::from_secs(400));
+        file["length"] = "1620s".into();
         project.write("whole.toml", file.to_string());
         let grid = event(&project.run("run whole.toml --grid --ask --format json"), "grid");
         assert_eq!(grid["cells"][0]["margins"][0]["safe"].as_u64(), shortened.safe, "{scenario:?}");

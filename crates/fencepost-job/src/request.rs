@@ -147,9 +147,6 @@ impl Request {
 
 fn shortened_work(row: &JobRow) -> Option<String> {
     let Times { work, struck_work, .. } = Times::of(&row.job, &row.lock);
-    (struck_work < work).then(|| {
-        format!(
-            "work of {work} is shortened as the settings show, because any fault has had its effects by then"
-        )
-    })
+    (struck_work < work)
+        .then(|| format!("work of {work} is shortened to the time in which a fault has had all its effects"))
 }

@@ -13,6 +13,7 @@ mod compat;
 pub mod detection;
 pub mod formatting;
 pub mod grid;
+mod hazard_words;
 #[cfg(feature = "full")]
 #[doc(hidden)]
 pub mod history;

@@ -32,7 +32,8 @@ fn the_search_finds_failures_that_need_exact_times() {
     );
     let outlasted = answer("rival-counts-the-lease");
     assert_eq!(outlasted.worst, Some(Harm::Data), "a rival counts the lease from its very beginning");
-    assert!(outlasted.safe_up_to().is_some_and(|safe| safe < 0.06), "a shorter partition begins later");
+    let mut harmful_sizes = outlasted.margins.iter().filter_map(|margin| margin.breaks);
+    assert!(harmful_sizes.any(|size| size <= 0.06), "a shorter partition begins later");
     assert!(answer("splits-in-a-row").worst.is_some(), "splits follow each other at their shortest gap");
     assert!(
         answer("split-shorter-than-lease").worst.is_some(),

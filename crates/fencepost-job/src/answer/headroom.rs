@@ -3,16 +3,18 @@
 use super::JobAnswer;
 use crate::changes::steps::Steps;
 use crate::file::LoadedJob;
-use crate::margins::hazard::{HazardFacts, stated_amount};
+use crate::margins::hazard::{HazardFacts, scenarios_of, stated_amount};
 use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::Headroom;
-use crate::margins::limits::{ColumnLimit, GuardedHarm, LockLimits};
+use crate::margins::limits::{ColumnLimit, GuardedHarm};
 use crate::margins::study::{AdviseOptions, Study};
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
 use crate::views::advise::{AdviceResult, advise_on};
+use fencepost_explore::grid::{Cell, Column};
 use fencepost_explore::tolerance::PlaceSample;
+use fencepost_model::number_text::counted;
 use fencepost_model::{Hazard, Span};
 use fencepost_scenario::Advice;
 use fencepost_sweep::ReplayError;
@@ -33,6 +35,12 @@ pub struct FaultHeadroom {
     pub(super) restored: Option<JobRow>,
 }
 
+impl FaultHeadroom {
+    pub fn is_enough(&self) -> bool {
+        matches!(self.headroom, Headroom::Left(_) | Headroom::Unlimited)
+    }
+}
+
 impl JobAnswer {
     /// Searches around the faults that the file has measured, or has floors for. Returns what `advise` prints for each
     /// lock, or `None` for a lock that was not searched.
@@ -44,11 +52,12 @@ impl JobAnswer {
         let named = job.rows.iter().zip(&mut self.rows).filter(|(row, _)| row.cure_of.is_none());
         let mut all = Vec::new();
         for ((row, answer), lock) in named.zip(&file.file.locks) {
-            let search = HeadroomSearch { job, row, advice: &lock.advice, limits: &answer.limits };
+            let search = HeadroomSearch { job, row, advice: &lock.advice };
             let advised = search.advised()?;
             let hazards = Hazard::ALL.iter().filter(|_| !job.what_if.stop.is_raised());
             answer.headroom =
                 hazards.filter_map(|(hazard, ..)| search.of(*hazard, advised.as_ref())).collect();
+            answer.headroom_doubts = doubts(&lock.advice, advised.as_ref());
             all.push(advised);
         }
         Ok(all)
@@ -59,7 +68,6 @@ struct HeadroomSearch<'a> {
     job: &'a SearchedJob<'a>,
     row: &'a JobRow,
     advice: &'a Advice,
-    limits: &'a LockLimits,
 }
 
 impl HeadroomSearch<'_> {
@@ -67,7 +75,12 @@ impl HeadroomSearch<'_> {
         let (what_if, advice) = (self.job.what_if, self.advice);
         let has_floor = !advice.floor.is_empty() || advice.keeps_lock_floor.is_some();
         let is_model = self.row.is_shipped_model(what_if.catalogue);
-        let is_wanted = |hazard| has_floor || is_model && stated_amount(hazard, advice).is_some();
+        // Even a failover whose figures do not fit the lock is searched, so that they are named as unused.
+        let is_measured = |hazard| match hazard {
+            Hazard::Failover => advice.environment.failover.is_some(),
+            _ => stated_amount(hazard, advice).is_some(),
+        };
+        let is_wanted = |hazard| has_floor || is_model && is_measured(hazard);
         if !Hazard::ALL.iter().any(|(hazard, ..)| is_wanted(*hazard)) {
             return Ok(None);
         }
@@ -80,11 +93,16 @@ impl HeadroomSearch<'_> {
     /// `None` if the user has not measured this hazard.
     fn of(&self, hazard: Hazard, advised: Option<&AdviceResult>) -> Option<FaultHeadroom> {
         let measured = stated_amount(hazard, self.advice)?;
-        let column = self.limits.of_data().find(|it| Some(it.faults) == HazardFacts::of(hazard).column);
+        let family = HazardFacts::of(hazard).column;
+        let mut cells =
+            family.map(|it| self.job.table.family(self.job.in_grid(self.row), it)).unwrap_or_default();
+        cells.retain(|(column, _)| scenarios_of(hazard).iter().any(|it| it.word() == column.scenario.id));
+        let column = family.and_then(|family| ColumnLimit::of(&cells, GuardedHarm::Data, family));
         let result = advised.and_then(|it| it.row(hazard));
-        let mut headroom = least_headroom(result, column, measured);
-        let has_unused_value = advised.is_some_and(|it| it.not_as_given().next().is_some());
-        if has_unused_value && matches!(headroom, Headroom::Left(_) | Headroom::Unlimited) {
+        let mut headroom = least_headroom(result, column.as_ref(), measured);
+        if !doubts(self.advice, advised).is_empty()
+            && matches!(headroom, Headroom::Left(_) | Headroom::Unlimited)
+        {
             headroom = Headroom::NotPromised;
         }
 
@@ -96,16 +114,17 @@ impl HeadroomSearch<'_> {
         let proposed =
             proposals.find(|it| it.rows.iter().any(is_confirmed)).and_then(|it| steps.with(&it.changes));
         let restored = match column {
-            Some(column) => self.confirmed_in(column, Span(measured), proposed, &steps),
+            Some(column) => self.confirmed_in(&cells, &column, Span(measured), proposed, &steps),
             None => proposed,
         };
         let changes = restored.as_ref().map(|it| steps.changes(it)).unwrap_or_default();
         Some(FaultHeadroom { hazard, measured, headroom, changes, restored })
     }
 
-    /// The `proposed` change if it also gives the wanted headroom in this column of the table, or else a longer lease that does.
+    /// The `proposed` change if it also gives the wanted headroom in these cells of the table, or else a longer lease that does.
     fn confirmed_in(
         &self,
+        cells: &[(&Column, &Cell)],
         column: &ColumnLimit,
         measured: Span,
         proposed: Option<JobRow>,
@@ -123,13 +142,24 @@ impl HeadroomSearch<'_> {
             candidates.extend(steps.for_deficit(wanted.saturating_sub(column.safe_size()?)));
         }
         candidates.into_iter().find(|changed| {
-            let tolerated = self.job.tolerated_by(changed, (column.faults, GuardedHarm::Data), is_enough);
+            let tolerated = self.job.tolerated_in(cells.to_vec(), changed, GuardedHarm::Data, is_enough);
             tolerated.is_some() && self.job.what_if.works(changed)
         })
     }
 }
 
-/// The table has more clients and more targets, and the search around a measurement also counts two holders as harm. So the
+/// A sentence for each part of the file that was not understood, or not used as given.
+fn doubts(advice: &Advice, advised: Option<&AdviceResult>) -> Vec<String> {
+    let log = advice.environment.pause.as_ref().and_then(|pause| pause.from.as_ref());
+    let unread = log.filter(|log| log.unreadable_lines > 0).map(|log| {
+        let lines = counted(log.unreadable_lines as u64, "line");
+        format!("in `{}`, {lines} that may report a pause could not be read", log.file)
+    });
+    let unused = advised.into_iter().flat_map(AdviceResult::not_as_given).map(ToString::to_string);
+    unread.into_iter().chain(unused).collect()
+}
+
+/// The table has more clients and by default a slower network, and the search around a measurement also counts two holders as harm. So the
 /// worse result counts.
 fn least_headroom(result: Option<&HazardResult>, column: Option<&ColumnLimit>, measured: u64) -> Headroom {
     let in_table = column.and_then(|column| match &column.tolerated {

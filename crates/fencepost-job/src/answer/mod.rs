@@ -60,6 +60,9 @@ pub struct RowAnswer {
     /// One for each fault that the user has measured.
     #[serde(default)]
     pub headroom: Vec<FaultHeadroom>,
+    /// The reasons why no headroom is guaranteed.
+    #[serde(default)]
+    pub headroom_doubts: Vec<String>,
     pub widenings: Vec<Widening>,
     pub shorter_outage: Option<ShorterOutage>,
     /// Empty if they were not run.
@@ -79,6 +82,7 @@ impl JobAnswer {
             mixed: None,
             objection: None,
             headroom: Vec::new(),
+            headroom_doubts: Vec::new(),
             widenings: Vec::new(),
             shorter_outage: None,
             operations: Vec::new(),

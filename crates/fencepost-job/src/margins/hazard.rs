@@ -3,6 +3,7 @@
 
 use crate::missing::{has_replicas, lease_of};
 use crate::scenarios::baseline::DEFAULT_DRIFT_PPM;
+use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::FaultFamily;
 use fencepost_explore::margin::Axis;
 use fencepost_model::{Gate, Hazard, property_name};
@@ -48,6 +49,16 @@ impl HazardFacts {
             Hazard::Death => ("holder crash", None, None, &[]),
         };
         HazardFacts { name, key, column, axes }
+    }
+}
+
+/// The scenarios of the table in which a fault strikes where users measure this hazard. Its column also has faults at servers.
+pub(crate) fn scenarios_of(hazard: Hazard) -> &'static [JobScenario] {
+    match hazard {
+        Hazard::Pause => &[JobScenario::HolderPauses],
+        Hazard::Unreachable => &[JobScenario::ServersLost],
+        Hazard::ClockStep => &[JobScenario::ClientsSkewed, JobScenario::ClockJumps],
+        _ => &[],
     }
 }
 

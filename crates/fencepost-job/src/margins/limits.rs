@@ -1,7 +1,7 @@
 //! The margins and the longest outage of one lock, by the columns of the short table.
 
 use super::what_if::Tolerated;
-use fencepost_explore::grid::{FaultFamily, GridLock, GridTable, Harm, Outage, weakest};
+use fencepost_explore::grid::{Cell, Column, FaultFamily, GridLock, GridTable, Harm, Outage, weakest};
 use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
 
@@ -47,23 +47,12 @@ pub struct ColumnLimit {
 
 impl LockLimits {
     pub(crate) fn of(table: &GridTable, lock: &GridLock) -> LockLimits {
-        let column = |harm: GuardedHarm, faults: FaultFamily| {
-            let cells = table.family(lock, faults).into_iter().map(|(_, cell)| cell);
-            let cells = Vec::from_iter(cells.filter(|cell| !cell.not_offered.contains(&harm.harm())));
-            let failure = weakest(&cells, harm.harm()).and_then(|cell| cell.failure(harm.harm()));
-            Some(ColumnLimit {
-                harm,
-                faults,
-                tolerated: Tolerated::in_cells(&cells, harm.harm()),
-                tried: cells.iter().filter_map(|cell| cell.job).map(|job| job.largest_fault).max()?,
-                case: failure.map(|it| it.case.clone()).unwrap_or_default(),
-                story: failure.map(|it| it.violation.sentence.clone()).unwrap_or_default(),
-            })
-        };
         let mut columns = Vec::new();
         for (harm, ..) in GuardedHarm::ALL {
             let families = FaultFamily::ALL.iter().map(|(it, ..)| *it).filter(|it| *it != FaultFamily::None);
-            columns.extend(families.filter_map(|family| column(*harm, family)));
+            columns.extend(
+                families.filter_map(|family| ColumnLimit::of(&table.family(lock, family), *harm, family)),
+            );
         }
         LockLimits { columns, outage: table.longest_outage(lock).and_then(|(_, cell)| cell.outage) }
     }
@@ -78,6 +67,26 @@ impl LockLimits {
 }
 
 impl ColumnLimit {
+    /// `None` if none of these cells can have the harm.
+    pub(crate) fn of(
+        cells: &[(&Column, &Cell)],
+        harm: GuardedHarm,
+        faults: FaultFamily,
+    ) -> Option<ColumnLimit> {
+        let cells = Vec::from_iter(
+            cells.iter().map(|(_, cell)| *cell).filter(|cell| !cell.not_offered.contains(&harm.harm())),
+        );
+        let failure = weakest(&cells, harm.harm()).and_then(|cell| cell.failure(harm.harm()));
+        Some(ColumnLimit {
+            harm,
+            faults,
+            tolerated: Tolerated::in_cells(&cells, harm.harm()),
+            tried: cells.iter().filter_map(|cell| cell.job).map(|job| job.largest_fault).max()?,
+            case: failure.map(|it| it.case.clone()).unwrap_or_default(),
+            story: failure.map(|it| it.violation.sentence.clone()).unwrap_or_default(),
+        })
+    }
+
     /// The key of its floor in a job file.
     pub fn key(&self) -> String {
         format!("floor.{}.{}", self.harm.word(), self.faults.key())

@@ -5,7 +5,7 @@ use super::what_if::{Tolerated, WhatIf};
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::{
-    FaultFamily, Grid, GridLock, GridSearchOptions, GridTable, RunHarms, WorstRuns, search_rows,
+    Cell, Column, FaultFamily, Grid, GridLock, GridSearchOptions, GridTable, RunHarms, WorstRuns, search_rows,
 };
 use fencepost_sweep::store::{Finished, Store, StoredSweep};
 use fencepost_sweep::{
@@ -89,7 +89,17 @@ impl<'a> SearchedJob<'a> {
         (family, harm): (FaultFamily, GuardedHarm),
         is_good: impl Fn(&Tolerated) -> bool,
     ) -> Option<Tolerated> {
-        let mut cells = self.table.family(self.in_grid(changed), family);
+        self.tolerated_in(self.table.family(self.in_grid(changed), family), changed, harm, is_good)
+    }
+
+    /// Like [`tolerated_by`](Self::tolerated_by), for the scenarios of these cells.
+    pub(crate) fn tolerated_in(
+        &self,
+        mut cells: Vec<(&Column, &Cell)>,
+        changed: &JobRow,
+        harm: GuardedHarm,
+        is_good: impl Fn(&Tolerated) -> bool,
+    ) -> Option<Tolerated> {
         cells.sort_by_key(|(_, cell)| cell.margin_of(harm.harm()).map(|(margin, _)| margin.rank()).ok_or(()));
         cells.into_iter().try_fold(Tolerated::All, |least, (column, cell)| {
             if cell.rules_out(harm.harm()) && least != Tolerated::All {

@@ -7,15 +7,15 @@ mod loss;
 mod map;
 mod overlap;
 mod page;
-mod words;
 
 use crate::formatting::counted;
+use crate::hazard_words as words;
 use crate::width::hanging;
 use fencepost_explore::margin::Axis;
 use fencepost_job::advise::{
     AdviceResult, Agreement, HazardResult, Headroom, MeasuredTolerance, Proposal, amount,
 };
-use fencepost_model::{Hazard, Span, ToleratedAmount, UnusedValue, property_name};
+use fencepost_model::{Hazard, ToleratedAmount, UnusedValue, property_name};
 use fencepost_scenario::{Advice, TimeSample};
 use serde_json::{Value, json};
 use std::fmt::Write;
@@ -27,7 +27,7 @@ pub use headline::headline;
 pub(crate) use headline::noun;
 pub use map::map;
 pub use page::{PageExtras, page};
-pub(crate) use words::{hazard_amount, hazard_name, headroom_in_words};
+pub(crate) use words::{hazard_amount, hazard_name};
 pub use words::{headroom, tolerance};
 
 /// Formats the advice for the terminal: the answer, the table, what to change, and what was assumed.

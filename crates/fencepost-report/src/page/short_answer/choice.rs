@@ -50,7 +50,7 @@ impl Verdict {
         let mut reason = format!(
             "That protected the data under every fault in the table, and in {runs} with mixed faults{scale}."
         );
-        reason.extend(super::operations::scope(row).map(|sentence| format!(" {sentence}")));
+        reason.extend(super::operations::all_clear(row).map(|sentence| format!(" {sentence}")));
         Verdict { headline, reason, recommended: Some(row.name.clone()) }
     }
 }

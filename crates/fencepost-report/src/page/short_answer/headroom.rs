@@ -1,27 +1,33 @@
 //! Words the headroom over the faults that the user has measured.
 
-use crate::advice::{hazard_amount, hazard_name, headroom_in_words};
+use crate::hazard_words::{hazard_amount, hazard_name, headroom_in_words};
 use crate::setting_changes::changes_in_words;
 use fencepost_job::advise::{Headroom, MissingFigure};
-use fencepost_job::{FaultHeadroom, JobAnswer, RowAnswer};
+use fencepost_job::{FaultHeadroom, HazardFacts, JobAnswer, RowAnswer, Tolerated};
 
 pub(super) const HEADING: &str = "How much headroom is there over your measurements?";
 
 pub(super) fn rows(job: &JobAnswer) -> Vec<(String, String)> {
     let of_row = |row: &RowAnswer| {
-        Vec::from_iter(super::limits::labelled(&row.name, row.headroom.iter().map(line).collect()))
+        let lines = row.headroom.iter().map(|it| line(row, it)).chain(row.headroom_doubts.iter().cloned());
+        Vec::from_iter(super::limits::labelled(&row.name, lines.collect()))
     };
     job.rows.iter().flat_map(of_row).collect()
 }
 
-fn line(fault: &FaultHeadroom) -> String {
+fn line(row: &RowAnswer, fault: &FaultHeadroom) -> String {
     let FaultHeadroom { hazard, measured, headroom, changes, .. } = fault;
+    let column = row.limits.of_data().find(|it| Some(it.faults) == HazardFacts::of(*hazard).column);
+    let exceeds_column = column.is_some_and(
+        |it| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.tolerated() < *measured),
+    );
     let remedy = match headroom {
         _ if !changes.is_empty() => format!("; {} restores the headroom", changes_in_words(changes)),
         Headroom::Short(_) | Headroom::None => format!("; {}", super::limits::NO_HELP),
         Headroom::NotKnown(MissingFigure::Deployment) => {
             " with keys such as `replicas` and `persistence`, or `replication`".to_owned()
         }
+        _ if fault.is_enough() && exceeds_column => " at a client, but not at a server".to_owned(),
         _ => String::new(),
     };
     let size = hazard_amount(*hazard, *measured);

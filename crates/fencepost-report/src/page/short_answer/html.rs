@@ -2,7 +2,6 @@
 
 use super::{Code, ShortAnswer};
 use crate::formatting::with_units_joined;
-use crate::grid::settings;
 use crate::grid::short::{OUTAGE, QUESTION};
 use crate::page::format::sentence;
 use crate::page::section::{anchor, class};
@@ -28,7 +27,7 @@ impl ShortAnswer<'_> {
             }
             (super::operations::html(self.rows))
             h3 { "Settings" }
-            table.settings { tbody { @for (topic, fact) in settings::facts(self.table) {
+            table.settings { tbody { @for (topic, fact) in self.settings() {
                 tr { th scope="row" { (topic) } td { (fact.strip_prefix(topic).unwrap_or(&fact).trim_start()) } }
             } } }
         } }

@@ -2,7 +2,6 @@
 
 use super::{Code, ShortAnswer};
 use crate::formatting::markdown_sentence as text;
-use crate::grid::settings;
 use crate::grid::short::{OUTAGE, QUESTION};
 
 impl ShortAnswer<'_> {
@@ -20,7 +19,7 @@ impl ShortAnswer<'_> {
             all.push(format!("{level} {}", part.heading));
             all.push(two_columns(part.rows.iter().map(|(label, it)| (&**label, it.clone()))));
         }
-        all.extend([format!("{level} Settings"), two_columns(settings::facts(self.table).into_iter())]);
+        all.extend([format!("{level} Settings"), two_columns(self.settings().into_iter())]);
         all.join("\n\n") + "\n\n"
     }
 

@@ -18,16 +18,16 @@ use crate::formatting::{as_set, distinct};
 use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
 use crate::grid::short::{AT_RISK, ShortGrid};
-use crate::grid::words;
+use crate::grid::{settings, words};
 use crate::recipe::{DataStore, OUTSIDE_CALLS, REPEATED_WORK, recipes, token_source};
 use choice::gate_of;
 use fencepost_explore::grid::{FaultFamily, GridLock, GridTable};
-use fencepost_job::{Choice, JobAnswer, RowAnswer};
+use fencepost_job::{Choice, FaultHeadroom, HazardFacts, JobAnswer, RowAnswer};
 use fencepost_model::Gate;
 use fencepost_scenario::Cure;
 
 const LIMITS: &str = "What sets each limit?";
-const ONE_ROW: &str = "The simulated job reads one existing row, works, and updates that row.";
+const ONE_ROW: &str = "The job updates one existing row.";
 
 pub(super) struct ShortAnswer<'a> {
     table: &'a GridTable,
@@ -95,10 +95,15 @@ impl<'a> ShortAnswer<'a> {
         answer
     }
 
+    /// The numbers on which the table rests, each after its topic.
+    fn settings(&self) -> Vec<(&'static str, String)> {
+        let job = (!self.rows.is_empty()).then(|| ("job", ONE_ROW.to_owned()));
+        job.into_iter().chain(settings::facts(self.table)).collect()
+    }
+
     fn add_job(&mut self, job: &'a JobAnswer) {
         self.rows = &job.rows;
         self.remarks = remarks(job);
-        self.keys.push(ONE_ROW.to_owned());
         self.keys.extend(words::doubts(&[self.table]));
         self.keys.extend(stop_key(self.table, job));
         for (label, (row, lock)) in self.grid.labels.iter_mut().zip(job.rows.iter().zip(&self.table.locks)) {
@@ -174,11 +179,11 @@ impl Code {
 
     fn of(row: &GridLock) -> Option<Code> {
         let (cure, lock) = (Cure::of_gate(gate_of(row))?, &row.head.lock);
-        let notes = (cure == Cure::Fence)
-            .then(|| token_source(lock))
-            .into_iter()
-            .chain([REPEATED_WORK, OUTSIDE_CALLS])
-            .collect();
+        let notes = match cure {
+            Cure::Fence => vec![token_source(lock), REPEATED_WORK, OUTSIDE_CALLS],
+            Cure::VersionCheck => vec![REPEATED_WORK, OUTSIDE_CALLS],
+            Cure::SameTransaction => vec![OUTSIDE_CALLS],
+        };
         Some(Code { recipes: recipes(cure, lock), notes }).filter(|code| !code.recipes.is_empty())
     }
 }
@@ -191,11 +196,14 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
     let mut all = Vec::from_iter(
         distinct(job.rows.iter().flat_map(|row| &row.contradictions)).into_iter().map(finding),
     );
-    for row in job.rows.iter().filter(|row| row.cure_of.is_none()) {
+    // The headroom is known once the file has been judged.
+    for row in job.rows.iter().filter(|row| row.cure_of.is_none() && job.guard.is_some()) {
         all.extend(row.limits.of_data().filter_map(|column| {
             let (measured, safe) = (*job.measured.get(&column.faults)?, column.safe_size()?);
             let (name, faults) = (&row.name, column.faults.word());
-            (measured > safe).then(|| {
+            let mut headroom =
+                row.headroom.iter().filter(|it| HazardFacts::of(it.hazard).column == Some(column.faults));
+            (measured > safe && !headroom.any(FaultHeadroom::is_enough)).then(|| {
                 format!("Your measured {faults} of {} is beyond the margin of {name}.", as_set(measured))
             })
         }));

@@ -4,7 +4,8 @@ use crate::formatting::{distinct, list};
 use fencepost_job::{OperationEffect, OperationResult, RowAnswer};
 use maud::{Markup, html};
 
-pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";
+pub(super) const OF_THE_BEST: &str =
+    "Which operations break the recommended lock, and what is the safe way? (None strikes the data.)";
 const SCOPE: &str = "The operations strike only the lock's servers and clients, never the data.";
 
 fn safe_way(result: &OperationResult) -> &str {
@@ -29,13 +30,11 @@ pub(super) fn rows(row: &RowAnswer) -> Vec<(&'static str, String)> {
     distinct(harmful(row).map(safe_way)).into_iter().filter_map(of_way).collect()
 }
 
-/// Says what the operations have struck, and whether all were harmless. `None` if none was tried.
-pub(super) fn scope(row: &RowAnswer) -> Option<String> {
-    let count = Some(row.operations.len()).filter(|count| *count > 0)?;
-    Some(match harmful(row).next() {
-        None => format!("None of {count} operations, such as a restore from a backup, broke it. {SCOPE}"),
-        Some(_) => SCOPE.to_owned(),
-    })
+/// A sentence in place of the rows, if there are none; `None` if there are, or if no operation was tried.
+pub(super) fn all_clear(row: &RowAnswer) -> Option<String> {
+    let count = row.operations.len();
+    (count > 0 && harmful(row).next().is_none())
+        .then(|| format!("None of {count} operations, such as a restore from a backup, broke it. {SCOPE}"))
 }
 
 /// A table for each lock.

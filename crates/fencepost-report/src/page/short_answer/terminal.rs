@@ -1,6 +1,6 @@
 //! The short answer in a terminal.
 
-use super::{Code, ShortAnswer, Verdict};
+use super::{Code, ONE_ROW, ShortAnswer, Verdict};
 use crate::ci::review;
 use crate::formatting::{list, with_units_joined};
 use crate::grid::short::QUESTION;
@@ -55,7 +55,9 @@ fn table(answer: &ShortAnswer<'_>, width: usize) -> String {
     let measured = answer.grid.columns.iter().zip(&answer.measured).filter(|(_, size)| *size != "-");
     let measured = list(measured.map(|((family, _), size)| format!("{} {size}", family.word())));
     text.extend((!measured.is_empty()).then(|| line(&format!("You have measured: {measured}."))));
-    text.extend(answer.keys.iter().chain([&settings::sentence(answer.table)]).map(|it| line(it)));
+    let mut settings = settings::sentence(answer.table);
+    settings.extend((!answer.rows.is_empty()).then(|| format!(" {ONE_ROW}")));
+    text.extend(answer.keys.iter().chain([&settings]).map(|it| line(it)));
     text
 }
 

@@ -1,12 +1,15 @@
 //! Phrases for the tolerance of a lock and the headroom that is left.
 
-use super::{Agreement, Axis, Hazard, HazardResult, Headroom, MeasuredTolerance, Span};
 use crate::formatting::{counted, roughly};
+use fencepost_explore::margin::Axis;
 use fencepost_job::HazardFacts;
-use fencepost_job::advise::{MissingFigure, environment_key};
+use fencepost_job::advise::{
+    Agreement, HazardResult, Headroom, MeasuredTolerance, MissingFigure, environment_key,
+};
+use fencepost_model::{Hazard, Span};
 
 /// Formats a fault size in the unit that `axis` uses: a duration, a drift or a count.
-pub(super) fn value(axis: Option<Axis>, value: u64) -> String {
+pub(crate) fn value(axis: Option<Axis>, value: u64) -> String {
     match axis {
         Some(Axis::LossCount) => format!("{value} in a row"),
         Some(axis) if !axis.is_time() => axis.format_value(value),
@@ -17,7 +20,7 @@ pub(super) fn value(axis: Option<Axis>, value: u64) -> String {
 const DAY: u64 = 24 * 3600 * 1_000_000_000;
 
 /// Formats a duration without rounding it: `1m 30s`, `2 days 6h`.
-pub(super) fn exact(span: Span) -> String {
+pub(crate) fn exact(span: Span) -> String {
     match (span.0 / DAY, Span(span.0 % DAY)) {
         (0, rest) => rest.to_string(),
         (days, Span::ZERO) => counted(days, "day"),
@@ -26,7 +29,7 @@ pub(super) fn exact(span: Span) -> String {
 }
 
 /// Formats a long duration; multiples of a day are given in days.
-pub(super) fn long(span: Span) -> String {
+pub(crate) fn long(span: Span) -> String {
     match span.0 {
         0 => span.to_string(),
         nanos if nanos % DAY == 0 => counted(nanos / DAY, "day"),
@@ -56,11 +59,11 @@ fn time(nanos: u64) -> String {
 }
 
 /// The name of the longest outage in which a healthy holder keeps its lock, in tables and under `[floor]`.
-pub(super) const KEEPS_LOCK: &str = "keeps-lock";
-pub(super) const KEEPS_LOCK_MEANING: &str = "the longest outage in which a healthy holder keeps its lock";
+pub(crate) const KEEPS_LOCK: &str = "keeps-lock";
+pub(crate) const KEEPS_LOCK_MEANING: &str = "the longest outage in which a healthy holder keeps its lock";
 
 /// Whether the user's own amount is more than the lock tolerates.
-pub(super) fn is_exceeded(row: &HazardResult) -> bool {
+pub(crate) fn is_exceeded(row: &HazardResult) -> bool {
     row.user_amount.is_some_and(|yours| yours > 0)
         && matches!(row.headroom, Headroom::Short(_) | Headroom::None)
 }
