@@ -8,7 +8,7 @@ use super::stage::{Cast, Stage};
 use super::starts::Step;
 use super::tenures::{Recipe, Tenure};
 use super::trial::{self, Broken, Rig, Trial, broken_in};
-use super::twin::TwinRuns;
+use super::twin::{Key, TwinRuns};
 use crate::axis::{Axis, lost_in_a_row};
 use crate::search::{SearchFindings, SearchTarget};
 use fencepost_check::measure::Overrun;
@@ -284,7 +284,12 @@ impl<'a> Runner<'a> {
             seeks_outage: self.seeks_outage,
             buffers: &mut self.buffers,
         };
-        let runs = rig.runs(candidate, Some(Outline::Steps))?;
+        let key = Key { candidate: candidate.key(), is_watched: true, seeks_outage: self.seeks_outage };
+        let runs = match self.from_twin.take_recording(key, candidate) {
+            Some(shared) => shared,
+            None => rig.runs(candidate, Some(Outline::Steps))?,
+        };
+        self.for_twin.iter_mut().for_each(|twin| twin.keep_recording(key, candidate, &runs));
         let run = runs[0].1.clone();
         let trial = Trial::of(candidate, runs, true);
         let outcome = self.note(candidate, trial, Purpose::Watch);
@@ -306,11 +311,12 @@ impl<'a> Runner<'a> {
             return each_in_parallel(batch, self.threads, |it| trial(it, &mut RunBuffers::default()));
         }
         let shared_or_new = |candidate: &&Candidate| {
-            if let Some(shared) = self.from_twin.take(candidate, is_watched, seeks_outage) {
+            let key = Key { candidate: candidate.key(), is_watched, seeks_outage };
+            if let Some(shared) = self.from_twin.take(key, candidate) {
                 return Ok(shared);
             }
             let new = trial(candidate, &mut self.buffers)?;
-            self.for_twin.iter_mut().for_each(|runs| runs.keep(candidate, is_watched, seeks_outage, &new));
+            self.for_twin.iter_mut().for_each(|runs| runs.keep(key, candidate, &new));
             Ok(new)
         };
         batch.iter().map(shared_or_new).collect()

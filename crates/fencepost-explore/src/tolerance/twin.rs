@@ -1,7 +1,7 @@
 //! Runs that a fenced lock shares with its plain twin. As long as the fence refuses nothing, the two do exactly the same.
 
 use super::candidate::Candidate;
-use super::trial::Trial;
+use super::trial::{Runs, Trial};
 use fencepost_model::{Commit, Gate, Verdict};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sweep::Harm;
@@ -10,14 +10,23 @@ use std::sync::Arc;
 
 /// The trials of a fenced lock in which nothing was refused, and nothing broke but progress.
 #[derive(Default)]
-pub(crate) struct TwinRuns(BTreeMap<Key, Trial>);
+pub(crate) struct TwinRuns {
+    trials: BTreeMap<Key, Trial>,
+    /// The runs from which tenures were taken, with their outlines.
+    recordings: BTreeMap<Key, Runs>,
+    /// The events and places in those outlines.
+    recorded_entries: usize,
+}
+
+/// Outlines take much memory, so no further one is kept beyond this many events and places.
+const MOST_RECORDED_ENTRIES: usize = 150_000;
 
 /// A candidate, and the way in which it was run.
-#[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Key {
-    candidate: (u64, u64),
-    is_watched: bool,
-    seeks_outage: bool,
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Key {
+    pub candidate: (u64, u64),
+    pub is_watched: bool,
+    pub seeks_outage: bool,
 }
 
 /// Whether these variants of a scenario differ only in their fence or version check.
@@ -35,41 +44,51 @@ pub(crate) fn are_twins(scenario: &Scenario, fenced: &Variant, plain: &Variant) 
 }
 
 impl TwinRuns {
-    pub(super) fn keep(
-        &mut self,
-        candidate: &Candidate,
-        is_watched: bool,
-        seeks_outage: bool,
-        trial: &Trial,
-    ) {
-        let is_uneventful = trial.runs.iter().all(|(_, run)| {
-            let may_depend_on_gate = run.judgement.properties.iter().any(|report| match report.verdict {
-                Verdict::Violated(_) => Harm::of_property(report.property) != Harm::Progress,
-                Verdict::Unclear(_) => true,
-                Verdict::Holds | Verdict::NotOffered => false,
-            });
-            let has_refusal = run.judgement.seen.iter().any(|event| event == "write-refused");
-            !has_refusal && !may_depend_on_gate
-        });
-        // The random values of the scenario's own runs depend on more than the key says.
-        if is_uneventful && !candidate.world.is_seed {
-            self.0.insert(Key { candidate: candidate.key(), is_watched, seeks_outage }, trial.clone());
+    pub(super) fn keep(&mut self, key: Key, candidate: &Candidate, trial: &Trial) {
+        if can_share(candidate, &trial.runs) {
+            self.trials.insert(key, trial.clone());
         }
     }
 
     /// The trial that this candidate of the plain lock would have; `None` if it has to be run.
-    pub(super) fn take(
-        &mut self,
-        candidate: &Candidate,
-        is_watched: bool,
-        seeks_outage: bool,
-    ) -> Option<Trial> {
-        let mut trial = self.0.remove(&Key { candidate: candidate.key(), is_watched, seeks_outage })?;
-        for (plan, _) in &mut trial.runs {
-            let plan = Arc::make_mut(plan);
-            plan.variant = candidate.world.plan.variant.clone();
-            plan.case = candidate.world.plan.case.clone();
-        }
-        Some(trial)
+    pub(super) fn take(&mut self, key: Key, candidate: &Candidate) -> Option<Trial> {
+        let trial = self.trials.remove(&key)?;
+        Some(Trial { runs: renamed(trial.runs, candidate), ..trial })
     }
+
+    pub(super) fn keep_recording(&mut self, key: Key, candidate: &Candidate, runs: &Runs) {
+        if self.recorded_entries < MOST_RECORDED_ENTRIES && can_share(candidate, runs) {
+            self.recorded_entries +=
+                runs.iter().map(|(_, run)| run.history.len() + run.places.len()).sum::<usize>();
+            self.recordings.insert(key, runs.clone());
+        }
+    }
+
+    pub(super) fn take_recording(&mut self, key: Key, candidate: &Candidate) -> Option<Runs> {
+        Some(renamed(self.recordings.remove(&key)?, candidate))
+    }
+}
+
+fn can_share(candidate: &Candidate, runs: &Runs) -> bool {
+    let is_uneventful = runs.iter().all(|(_, run)| {
+        let may_depend_on_gate = run.judgement.properties.iter().any(|report| match report.verdict {
+            Verdict::Violated(_) => Harm::of_property(report.property) != Harm::Progress,
+            Verdict::Unclear(_) => true,
+            Verdict::Holds | Verdict::NotOffered => false,
+        });
+        let has_refusal = run.judgement.seen.iter().any(|event| event == "write-refused");
+        !has_refusal && !may_depend_on_gate
+    });
+    // The random values of the scenario's own runs depend on more than the key says.
+    is_uneventful && !candidate.world.is_seed
+}
+
+/// The runs as those of the candidate's variant.
+fn renamed(mut runs: Runs, candidate: &Candidate) -> Runs {
+    for (plan, _) in &mut runs {
+        let plan = Arc::make_mut(plan);
+        plan.variant = candidate.world.plan.variant.clone();
+        plan.case = candidate.world.plan.case.clone();
+    }
+    runs
 }
