@@ -31,5 +31,15 @@ fn line(row: &RowAnswer, fault: &FaultHeadroom) -> String {
         _ => String::new(),
     };
     let size = hazard_amount(*hazard, *measured);
-    format!("{} ({size}): {}{remedy}", hazard_name(*hazard), headroom_in_words(*hazard, *headroom))
+    format!("{} ({size}): {}{remedy}", hazard_name(*hazard), headroom_in_words(*hazard, rounded(*headroom)))
+}
+
+/// Keeps two digits, as the table does, and never rounds to the user's advantage.
+fn rounded(headroom: Headroom) -> Headroom {
+    let step = |size: u64| 10_u64.pow(size.max(10).ilog10() - 1);
+    match headroom {
+        Headroom::Left(size) => Headroom::Left(size - size % step(size)),
+        Headroom::Short(size) => Headroom::Short(size.next_multiple_of(step(size))),
+        other => other,
+    }
 }
