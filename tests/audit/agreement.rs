@@ -47,8 +47,7 @@ fn exceeds(safe: f64, rounded: f64) -> bool {
 fn is_kinder(one: &Answer, other: &Answer) -> bool {
     let is_wider = |margin: &Margin| {
         let same = other.margin(margin.harm).filter(|it| it.count == margin.count);
-        same.zip(margin.safe_up_to())
-            .is_some_and(|(same, safe)| exceeds(safe, same.safe_up_to().unwrap_or(0.0)))
+        same.zip(margin.safe_up_to()).is_some_and(|(same, safe)| exceeds(safe, same.tolerated()))
     };
     one.unclear.is_none()
         && (other.worst.is_some_and(|harm| one.misses(harm).is_some()) || one.margins.iter().any(is_wider))
@@ -163,7 +162,12 @@ fn by_advise(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
     );
     let result = event("advise FILE", "drawn", &text, "advice");
     let row = result["hazards"].as_array().unwrap().iter().find(|row| row["axis"] == axis)?;
-    let safe = seconds(&row["safe"]).unwrap_or(0.0);
+    let Some(safe) = seconds(&row["safe"]) else {
+        // Without a tolerance, `advise` has to say that it lacks a figure, or that the lock fails without a fault.
+        let has_reason = result["safe"] != true && row["stands"] != "does not apply";
+        let is_missing = of_grid < setting.size.1 && !has_reason;
+        return is_missing.then(|| format!("`advise` has no tolerance: {row}"));
+    };
     let is_lax = of_grid < setting.size.1 && exceeds(safe, of_grid);
     let allowance = 2.0 * setting.retry() + 8.0 * round_trip;
     let is_comparable =

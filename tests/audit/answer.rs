@@ -130,6 +130,11 @@ impl Answer {
 }
 
 impl Margin {
+    /// The size up to which every fault is called safe. It is zero if even the smallest does the harm.
+    pub fn tolerated(&self) -> f64 {
+        self.safe_up_to().unwrap_or(0.0)
+    }
+
     pub fn safe_up_to(&self) -> Option<f64> {
         match self.safe {
             Some(Safe::UpTo(safe)) => Some(safe),

@@ -14,7 +14,8 @@ pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
         flaws.push((Flaw::FalseAlarm, "arithmetic rules that out".to_owned()));
     }
     let of_lease = answer.margins.iter().filter(|it| has_margin(setting) && it.harm <= Harm::Exclusion);
-    for (margin, safe) in of_lease.filter_map(|it| Some((it, it.safe_up_to()?))) {
+    for margin in of_lease {
+        let safe = margin.tolerated();
         let why = format!("arithmetic gives {:?} a margin of {} s", margin.harm, setting.spare());
         let is_certain =
             certain(setting).is_some_and(|worst| worst <= margin.harm) && margin.harm != Harm::Fencing;
