@@ -38,4 +38,4 @@ jobs:
       - run: git config --system --add safe.directory "$PWD"
       # Some tests build lock projects offline.
       - run: cargo fetch --locked
-      - run: cargo xtask test --long --partition ${{ matrix.part }}/${{ strategy.job-total }}
+      - run: cargo xtask test --long --all --partition ${{ matrix.part }}/${{ strategy.job-total }}

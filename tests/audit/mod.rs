@@ -73,12 +73,14 @@ fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, flaws: fn(&Sett
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_grid_is_right_for_a_sample_of_drawn_settings() {
     audit(1, 8, |_| true, |it| flaws(it, &CHECKS));
 }
 
 /// A search with times of its own goes wrong here first. The longest leases are left to the long sweep, for their cost.
 #[test]
+#[ignore = "needs the gate"]
 fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
     let is_wanted = |it: &Setting| arithmetic::has_margin(it) && it.lease > it.patience && it.lease <= 60.0;
     audit(1, crate::support::seeds(100, 400), is_wanted, |it| flaws(it, &[arithmetic::check]));
@@ -86,6 +88,7 @@ fn the_grid_agrees_with_arithmetic_where_the_lease_outlasts_the_patience() {
 
 /// A holder may have a bare majority, so that one fault does what seems to need several.
 #[test]
+#[ignore = "needs the gate"]
 fn the_count_is_right_for_repeated_faults_of_redlock() {
     let is_wanted = |it: &Setting| {
         it.lock == "redlock"
@@ -96,19 +99,16 @@ fn the_count_is_right_for_repeated_faults_of_redlock() {
     audit(3, 1_000, is_wanted, |it| flaws(it, &[plain_runs::check]));
 }
 
+/// `cargo xtask test --long` gives it a seed that no run has had, because the search is fitted to those of earlier audits.
 #[test]
 #[ignore = "needs --long"]
-fn the_grid_is_right_for_a_thousand_drawn_settings() {
-    audit(8, 1_000, |_| true, |it| flaws(it, &CHECKS));
+fn the_grid_is_right_for_new_settings() {
+    let seed = env_number("AUDIT_SEED").expect("AUDIT_SEED names the seed");
+    audit(seed, 150, |_| true, |it| flaws(it, &CHECKS));
 }
 
 #[test]
-#[ignore = "needs --long"]
-fn the_grid_is_right_for_a_thousand_further_settings() {
-    audit(9, 1_000, |_| true, |it| flaws(it, &CHECKS));
-}
-
-#[test]
+#[ignore = "needs the gate"]
 fn compare_is_right_for_a_sample_of_drawn_jobs() {
     audit(3, 8, |it| compare::can_ask(it) && it.lease <= 10.0, compare::flaws);
 }
@@ -120,6 +120,7 @@ fn compare_is_right_for_many_drawn_jobs() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_row_is_the_same_alone_and_in_company() {
     audit(5, 2, |_| true, compare::company);
 }

@@ -32,7 +32,7 @@ fn page_with_markup() -> String {
 }
 
 #[test]
-#[ignore = "needs examples, chromium"]
+#[ignore = "needs browser"]
 fn a_browser_steps_through_a_split_brain() {
     let project = TempProject::new();
     project.run("replay split-brain/sentinel@0 --html split-brain.html").expect(0, &[]);

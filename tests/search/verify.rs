@@ -20,6 +20,7 @@ fn answers(output: &CommandOutput) -> Vec<Value> {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_kept_scenario_fails_until_the_lock_is_mended() {
     let project = project();
     let worse = |args| CommandOutput::of(project.command(args).env("MINE", "worse"));
@@ -51,6 +52,7 @@ fn a_pass_needs_every_situation_and_comes_with_its_limits() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn threads_and_parts_do_not_change_the_answer() {
     let project = project();
     let verify = |more: &str| project.run(&format!("verify locks.toml --effort 0.01 --format json {more}"));
@@ -90,6 +92,7 @@ fn a_lock_that_promises_nothing_is_held_to_the_usual_promises() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn code_that_misbehaves_is_a_finding() {
     for lock in ["panics", "spins", "floods", "never-returns", "overflows", "exits"] {
         let output = project().run(&format!("verify {lock} --effort 0.001 --format json"));
@@ -156,19 +159,24 @@ fn a_lock_that_does_not_repeat_cannot_pass() {
     assert_eq!(fencepost::verify("mine", fickle).run().unwrap().exit, Exit::NotRepeated);
 }
 
+/// `cargo xtask shipped verify` has the full effort.
+const SAMPLE_EFFORT: f64 = 0.0025;
+
 #[test]
+#[ignore = "needs the gate"]
 fn no_shipped_lock_is_blamed() {
     let locks =
         CATALOGUE.descriptors().map(|lock| lock.name).filter(|it| !["none", "always", "never"].contains(it));
-    assert_none_is_blamed(&Vec::from_iter(locks), crate::support::seeds(1, 400) as f64 / 400.0);
+    assert_none_is_blamed(&Vec::from_iter(locks), SAMPLE_EFFORT);
 }
 
 /// redsync and go-lockfile can give two holders, and `advise` warns of that.
 #[test]
+#[ignore = "needs the gate"]
 fn no_preset_of_a_sound_library_is_blamed() {
     let presets =
         CATALOGUE.presets().iter().map(|it| it.name).filter(|it| !["redsync", "go-lockfile"].contains(it));
-    assert_none_is_blamed(&Vec::from_iter(crate::support::sample(4, presets)), 0.0025);
+    assert_none_is_blamed(&Vec::from_iter(crate::support::sample(4, presets)), SAMPLE_EFFORT);
 }
 
 fn assert_none_is_blamed(locks: &[&str], effort: f64) {
@@ -191,6 +199,7 @@ fn mended_findings_stay_mended() {
 
 /// Each bug needs another kind of world: two owners, readers, re-entry, two locks, a crowd, drift, a lost message or a power cut.
 #[test]
+#[ignore = "needs the gate"]
 fn bugs_of_every_kind_are_found_without_their_scenarios() {
     for (lock, bug) in [
         ("consul", "identity-per-session"),

@@ -72,8 +72,14 @@ pub fn env_number(name: &str) -> Option<u64> {
         .map(|text| text.parse().unwrap_or_else(|_| panic!("{name} is no number: {text}")))
 }
 
-/// Whether `cargo xtask test --long` has started the tests.
+/// Whether `cargo xtask test --long` has started the test. It starts only those that `sampled.txt` lists, so any other
+/// test that asks this fails.
 pub fn is_long() -> bool {
+    let thread = std::thread::current();
+    if let Some(test) = thread.name().filter(|name| name.contains("::") && !name.contains("long_sweep")) {
+        let is_listed = include_str!("sampled.txt").lines().any(|start| test.starts_with(start));
+        assert!(is_listed, "add {test} to tests/support/sampled.txt");
+    }
     env_number("FENCEPOST_LONG").is_some()
 }
 

@@ -108,13 +108,3 @@ fn a_retry_without_a_pause_is_refused_with_the_reason() {
         .write("mine.toml", "title = 'x'\nlock = 'redlock'\nsettings = { retry-min = '0s' }\n[variant.a]\n");
     project.run("run mine.toml").expect(254, &["a retry without a pause", "write \"1ms\""]);
 }
-
-#[test]
-#[ignore = "needs --long"]
-fn long_sweep_every_shipped_suite_passes_at_its_declared_seeds() {
-    let suites = INDEX.folders();
-    assert!(suites.len() >= 8, "{suites:?}");
-    for suite in suites {
-        TempProject::new().run(&format!("run {suite} --quiet --no-store")).expect(0, &[]);
-    }
-}

@@ -75,8 +75,9 @@ fn build_release(root: &Path) -> io::Result<PathBuf> {
         process::output_of(Command::new("git").args(["clone", "--no-checkout"]).arg(root).arg(&checkout))?;
     }
     process::output_of(Command::new("git").args(["checkout", "--force", RELEASE]).current_dir(&checkout))?;
-    let arguments = ["build", "--release", "--locked", "--package", "fencepost", "--target-dir", "target"];
-    process::run(process::cargo(&checkout, BuildRuntime::Madsim, &arguments))?;
+    // `compare` uses nothing of the feature `full`.
+    let arguments = "build --release --locked --package fencepost --no-default-features --target-dir target";
+    process::run(process::cargo(&checkout, BuildRuntime::Madsim, &Vec::from_iter(arguments.split(' '))))?;
     Ok(checkout.join("target/release/fencepost"))
 }
 

@@ -19,7 +19,7 @@ const LENGTHS: [&str; 2] = ["65s", "300s"];
 
 pub fn run(root: &Path) -> TaskOutcome {
     let tools = Tools::find_or_install(NEEDED.iter());
-    match tools.problem(&NEEDED).or_else(|| browser::install(root, &tools).err()) {
+    match tools.problem(&NEEDED).or_else(|| browser::install(root).err()) {
         Some(problem) => TaskOutcome::NotRun(problem),
         None => TaskOutcome::of_misses(misses(root)),
     }

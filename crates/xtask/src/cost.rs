@@ -39,7 +39,7 @@ impl MeasuredCommand {
 }
 
 /// The processor time of all children that have ended: `cutime` and `cstime` of proc(5).
-fn seconds_of_children() -> io::Result<f64> {
+pub fn seconds_of_children() -> io::Result<f64> {
     seconds_in_stat("self", 13..15)
 }
 
@@ -81,7 +81,7 @@ fn kibibytes(pid: &str) -> u64 {
 }
 
 /// The ids of a process's children, separated by spaces.
-fn children(pid: &str) -> String {
+pub fn children(pid: &str) -> String {
     let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
     threads.filter_map(|it| fs::read_to_string(it.path().join("children")).ok()).collect()
 }

@@ -23,6 +23,7 @@ mod dist;
 mod gallery;
 mod gate;
 mod libraries;
+mod long;
 mod navigation;
 mod outcome;
 mod packages;
@@ -31,13 +32,14 @@ mod programs;
 mod shipped;
 mod slurm;
 mod tidy;
+mod time_limit;
 mod tools;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
 
+use crate::gate::part::Part;
 use crate::gate::partition::Partition;
-use crate::gate::tier::Tier;
 use crate::outcome::TaskOutcome;
 use crate::process::root;
 use crate::programs::ProgramSelection;
@@ -53,18 +55,27 @@ struct Cli {
 
 #[derive(Subcommand)]
 enum Task {
-    /// Run the whole gate: format, lints, project rules, tests, documentation
+    /// Run the gate, or some of its parts
     Test {
-        /// Skip the tests of `fencepost-copy`, which need a build of their own
-        #[arg(long)]
-        quick: bool,
-        /// Run only format, lints, project rules and the tests that need only Rust, for everyday work
-        #[arg(long, conflicts_with = "quick")]
+        /// The parts to run [default: all]
+        #[arg(value_enum)]
+        parts: Vec<Part>,
+        /// The same as `lints workbench`
+        #[arg(long, conflicts_with_all = ["parts", "long"], hide = true)]
         fast: bool,
-        /// Also run the long sweeps: more lock libraries, and a lock project in a release build
-        #[arg(long, conflicts_with_all = ["quick", "fast"])]
+        /// The same as all parts
+        #[arg(long, conflicts_with_all = ["parts", "fast", "long"], hide = true)]
+        quick: bool,
+        /// Run the long sweeps in place of the gate. Those that do not fit into two core-hours take turns
+        #[arg(long, conflicts_with = "parts")]
         long: bool,
-        /// Run only this part. Together, the parts run everything
+        /// Run every long sweep, which takes many hours
+        #[arg(long, requires = "long")]
+        all: bool,
+        /// The seed from which the audit of `--long` draws its settings [default: a new one]
+        #[arg(long, requires = "long")]
+        seed: Option<u32>,
+        /// Run only the share of one machine. Together, the shares run everything
         #[arg(long, value_name = "K/N", default_value = "1/1")]
         partition: Partition,
         /// Take the result of `cargo test` from this log, which `.ci/run` writes
@@ -134,10 +145,16 @@ fn main() -> ExitCode {
     }
     let root = root();
     let outcome = match Cli::parse().task {
-        Task::Test { quick, fast, long, partition, after } => {
-            let tiers = [(quick, Tier::Quick), (fast, Tier::Fast), (long, Tier::Long)];
-            let tier = tiers.into_iter().find_map(|(is_chosen, tier)| is_chosen.then_some(tier));
-            gate::run(&root, tier.unwrap_or(Tier::Whole), partition, after.as_deref())
+        Task::Test { long: true, all, seed, partition, .. } => {
+            long::run(&root, long::Options { runs_all: all, seed, partition })
+        }
+        Task::Test { parts, fast, partition, after, .. } => {
+            let parts = match &parts[..] {
+                [] if fast => &[Part::Lints, Part::Workbench][..],
+                [] => &Part::ALL,
+                named => named,
+            };
+            gate::run(&root, parts, partition, after.as_deref())
         }
         Task::Tidy => tidy::run(&root),
         Task::Shipped { words } => shipped::run(&root, &words),

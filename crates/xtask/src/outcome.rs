@@ -5,8 +5,6 @@ use std::process::ExitCode;
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum TaskOutcome {
     Passed,
-    /// The step was skipped because of this command-line option.
-    Skipped(&'static str),
     /// The step could not run. The text says why, and what to do.
     NotRun(String),
     /// The step ran and failed. The text says why, unless its output already does.
@@ -30,7 +28,6 @@ impl TaskOutcome {
     pub fn word(&self) -> &'static str {
         match self {
             TaskOutcome::Passed => "passed",
-            TaskOutcome::Skipped(_) => "left out",
             TaskOutcome::NotRun(_) => "NOT RUN",
             TaskOutcome::Failed(_) => "FAILED",
         }
@@ -40,7 +37,6 @@ impl TaskOutcome {
     pub fn note(&self) -> String {
         match self {
             TaskOutcome::Passed => String::new(),
-            TaskOutcome::Skipped(option) => format!("left out by {option}"),
             TaskOutcome::NotRun(note) | TaskOutcome::Failed(note) => note.clone(),
         }
     }
@@ -52,7 +48,7 @@ impl TaskOutcome {
 
     fn code(&self, ci: bool) -> u8 {
         match self {
-            TaskOutcome::Passed | TaskOutcome::Skipped(_) => 0,
+            TaskOutcome::Passed => 0,
             TaskOutcome::NotRun(_) if !ci => 2,
             TaskOutcome::NotRun(_) | TaskOutcome::Failed(_) => 1,
         }
@@ -74,7 +70,7 @@ mod tests {
         let not_run = TaskOutcome::NotRun("no valgrind".into());
         assert_eq!((not_run.code(false), not_run.code(true)), (2, 1));
         assert_eq!(TaskOutcome::failed().code(false), 1);
-        assert_eq!(TaskOutcome::Skipped("--quick").code(true), 0);
+        assert_eq!(TaskOutcome::Passed.code(true), 0);
     }
 
     #[test]

@@ -116,6 +116,11 @@ pub fn release_program(root: &Path) -> io::Result<PathBuf> {
     Ok(target(root).join("release/fencepost"))
 }
 
+/// The program that the tests are built with.
+pub fn program_of_tests(root: &Path) -> PathBuf {
+    target(root).join("debug/fencepost-under-test")
+}
+
 /// Runs a command and returns its output. If it fails, the error contains what it printed.
 pub fn output_of(command: &mut Command) -> io::Result<String> {
     let output = command.output()?;

@@ -46,21 +46,38 @@ pub fn run(root: &Path, words: &[String]) -> TaskOutcome {
 
 fn surprises(root: &Path, words: &[String]) -> io::Result<Vec<String>> {
     let program = release_program(root)?;
-    let mut commands = Vec::from_iter(suites(root)?.iter().map(|suite| format!("run {suite}")));
-    for lock in locks(&program)? {
-        commands.extend([format!("verify {lock}"), format!("compare {lock}")]);
-    }
     let mut surprises = Vec::new();
-    for command in selected(commands, words).map_err(io::Error::other)? {
-        let folder = tempfile::tempdir()?;
-        let result = MeasuredCommand::run(&program, folder.path(), &command)?;
-        println!("{command:<32}{:<9}{}", verdict(result.code), result.figures());
-        if let Some(surprise) = surprise(&command, &result) {
-            eprintln!("SURPRISE: `{command}` {surprise}\n{}", result.output);
-            surprises.push(format!("`{command}` {surprise}"));
-        }
+    for command in selected(commands(root, &program)?, words).map_err(io::Error::other)? {
+        surprises.extend(run_one(&program, &command)?.surprise);
     }
     Ok(surprises)
+}
+
+/// `run` for each suite, and `verify` and `compare` for each lock.
+pub fn commands(root: &Path, program: &Path) -> io::Result<Vec<String>> {
+    let mut commands = Vec::from_iter(suites(root)?.iter().map(|suite| format!("run {suite}")));
+    for lock in locks(program)? {
+        commands.extend([format!("verify {lock}"), format!("compare {lock}")]);
+    }
+    Ok(commands)
+}
+
+pub struct ShippedResult {
+    pub seconds: f64,
+    /// `None` if the result is the expected one.
+    pub surprise: Option<String>,
+}
+
+/// Runs a command in an empty folder, and prints its verdict and its cost.
+pub fn run_one(program: &Path, command: &str) -> io::Result<ShippedResult> {
+    let folder = tempfile::tempdir()?;
+    let result = MeasuredCommand::run(program, folder.path(), command)?;
+    println!("{command:<32}{:<9}{}", verdict(result.code), result.figures());
+    let surprise = surprise(command, &result).map(|surprise| format!("`{command}` {surprise}"));
+    if let Some(surprise) = &surprise {
+        eprintln!("SURPRISE: {surprise}\n{}", result.output);
+    }
+    Ok(ShippedResult { seconds: result.seconds, surprise })
 }
 
 fn selected(mut commands: Vec<String>, words: &[String]) -> Result<Vec<String>, String> {

@@ -47,26 +47,44 @@ fn the_locks_on_tokio_keep_their_promises() {
         env!("CARGO_BIN_EXE_tokio-client")
     );
     project.write("systems/rust/install.sh", copy);
-    verify_on_tokio(&project, ".", 0.1);
+    ON_TOKIO.iter().for_each(|file| verify_on_tokio(&project, file, "--effort 0.1"));
 }
 
-#[test]
-#[ignore = "needs --long, tracing, redis-server"]
-fn long_sweep_of_the_locks_on_tokio_with_their_own_build() {
-    verify_on_tokio(&TempProject::new(), ROOT, 5.0);
+/// Declares a test for each quarter of the sweep of each system, so that none takes much more than ten minutes.
+macro_rules! long_sweeps_on_tokio {
+    ($($system:ident: $file:expr,)+) => {$(
+        mod $system {
+            long_sweeps_on_tokio!($file => part_1: 1, part_2: 2, part_3: 3, part_4: 4);
+        }
+    )+};
+    ($file:expr => $($name:ident: $part:literal),+) => {$(
+        #[test]
+        #[ignore = "needs --long, tracing, redis-server"]
+        fn $name() {
+            super::verify_part_on_tokio($file, $part);
+        }
+    )+};
+}
+
+long_sweeps_on_tokio! {
+    long_sweep_on_tokio_with_redis: super::ON_TOKIO[0],
+    long_sweep_on_tokio_with_sentinel: super::ON_TOKIO[1],
+    long_sweep_on_tokio_with_redlock: super::ON_TOKIO[2],
 }
 
 const ON_TOKIO: [&str; 3] =
     ["systems/tokio-redis.toml", "systems/tokio-sentinel.toml", "systems/tokio-redlock.toml"];
 
-fn verify_on_tokio(project: &TempProject, folder: &str, effort: f64) {
-    let systems = ON_TOKIO.map(|file| format!("{folder}/{file}")).join(" ");
-    let output = project.run(&format!("verify {systems} --effort {effort} --format json"));
-    assert_eq!(output.stdout.lines().count(), 3, "{}", output.stderr);
-    for line in output.stdout.lines() {
-        let answer: serde_json::Value = serde_json::from_str(line).unwrap();
-        assert!(answer["broken"][0].is_null() && answer["coverage"]["reached"][0].is_string(), "{answer}");
-    }
+/// Uses the system's own build of its client.
+fn verify_part_on_tokio(file: &str, part: u8) {
+    let options = format!("--effort 5 --partition {part}/4 --out part");
+    verify_on_tokio(&TempProject::new(), &format!("{ROOT}/{file}"), &options);
+}
+
+fn verify_on_tokio(project: &TempProject, file: &str, options: &str) {
+    let output = project.run(&format!("verify {file} {options} --format json"));
+    let answer: serde_json::Value = serde_json::from_str(&output.stdout).expect(&output.stderr);
+    assert!(answer["broken"][0].is_null() && answer["coverage"]["reached"][0].is_string(), "{answer}");
 }
 
 #[test]

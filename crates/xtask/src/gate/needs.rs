@@ -1,66 +1,66 @@
 //! Decides which tests of real programs this machine can run.
 //!
 //! Such a test says what it needs, as in `#[ignore = "needs tracing, postgres"]`, so plain `cargo test` leaves it out.
-//! A need is `tracing`, `examples`, `--long`, or a name in `tools/list.rs`.
+//! A need is one of the constants below, or a name in `tools/list.rs`.
 
 use super::test_list::ListedTest;
-use super::tier::Tier;
+use crate::outcome::TaskOutcome;
 use crate::process;
+use crate::programs::{self, ProgramSelection};
 use crate::tools::{self, Tools};
 use std::collections::BTreeMap;
 use std::path::Path;
 use std::process::Command;
 
 /// The need of a test that only `--long` runs.
-const LONG: &str = "--long";
-/// The installed projects in `examples`, the clients in `systems`, and the driver of the browser.
+pub const LONG: &str = "--long";
+/// The need of a test that needs only Rust, but takes too long for plain `cargo test`.
+const GATE: &str = "the gate";
+/// The installed projects in `examples`, and the clients in `systems`.
 pub const EXAMPLES: &str = "examples";
+/// Chromium and its driver.
+const BROWSER: &str = "browser";
+const TRACING: &str = "tracing";
 
-/// The needs that have been looked at, each with its cure if it is not met.
-#[derive(Default)]
-pub struct Needs(pub BTreeMap<String, Option<String>>);
+pub struct Needs {
+    examples: ProgramSelection,
+    /// The needs that have been looked at, each with its cure if it is not met.
+    known: BTreeMap<String, Option<String>>,
+}
 
 /// The tests, by what becomes of them.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub struct Selection {
     pub runnable: Vec<ListedTest>,
-    /// The number of tests that belong to a longer tier.
-    pub left_out: usize,
     /// Each test with the needs that are not met.
     pub not_run: Vec<(String, String)>,
 }
 
 impl Needs {
-    /// The unmet ones among these needs. Fails if one is unknown.
+    pub fn of(examples: ProgramSelection) -> Needs {
+        Needs { examples, known: BTreeMap::new() }
+    }
+
+    /// The unmet ones among these needs, after an attempt to install them. Fails if one is unknown.
     pub fn unmet<'a>(&mut self, root: &Path, needs: &[&'a str]) -> Result<Vec<&'a str>, String> {
         for need in needs {
-            if !self.0.contains_key(*need) {
-                self.0.insert((*need).to_owned(), problem(root, need)?);
+            if !self.known.contains_key(*need) {
+                self.known.insert((*need).to_owned(), self.problem(root, need)?);
             }
         }
-        Ok(needs.iter().copied().filter(|need| self.0[*need].is_some()).collect())
+        Ok(needs.iter().copied().filter(|need| self.known[*need].is_some()).collect())
     }
 
     /// Sorts tests by their needs. Fails if one is switched off for another reason than a need.
-    pub fn select(&mut self, root: &Path, tests: Vec<ListedTest>, tier: Tier) -> Result<Selection, String> {
+    pub fn select(&mut self, root: &Path, tests: Vec<ListedTest>) -> Result<Selection, String> {
         let mut selection = Selection::default();
         for test in tests {
-            let ListedTest { name, reason: Some(reason), .. } = &test else {
-                selection.runnable.push(test);
-                continue;
-            };
-            let needs = reason.strip_prefix("needs ").ok_or_else(|| format!("{name} is switched off"))?;
-            let (long, needs): (Vec<&str>, Vec<&str>) = needs.split(", ").partition(|need| *need == LONG);
-            let is_left_out = tier == Tier::Fast || (!long.is_empty() && tier != Tier::Long);
-            if is_left_out && needs.iter().all(|need| is_known(need)) {
-                selection.left_out += 1;
-                continue;
-            }
-            let unmet = self.unmet(root, &needs).map_err(|error| format!("{name}: {error}"))?;
+            check_spelling(&test)?;
+            let unmet = self.unmet(root, &test.all_needs())?.join(", ");
             if unmet.is_empty() {
                 selection.runnable.push(test);
             } else {
-                selection.not_run.push((name.clone(), unmet.join(", ")));
+                selection.not_run.push((test.name, unmet));
             }
         }
         Ok(selection)
@@ -68,20 +68,44 @@ impl Needs {
 
     /// A line for each unmet need.
     pub fn cures(&self) -> String {
-        self.0.iter().filter_map(|(need, cure)| Some(format!("{need:<14} {}\n", cure.as_ref()?))).collect()
+        let line =
+            |(need, cure): (&String, &Option<String>)| Some(format!("{need:<14} {}\n", cure.as_ref()?));
+        self.known.iter().filter_map(line).collect()
+    }
+
+    fn problem(&self, root: &Path, need: &str) -> Result<Option<String>, String> {
+        Ok(match need {
+            LONG | GATE => None,
+            TRACING => self.problem(root, "shell")?.or_else(|| tracing_problem(root)),
+            BROWSER => programs::browser::install(root).err(),
+            EXAMPLES => match programs::install_examples(root, self.examples) {
+                TaskOutcome::Passed => None,
+                other => Some(other.note()),
+            },
+            _ => {
+                let tool = [tools::known(need).ok_or_else(|| format!("`{need}` is not a known need"))?];
+                Tools::find_or_install(tool.iter()).problem(&tool)
+            }
+        })
     }
 }
 
-fn is_known(need: &str) -> bool {
-    ["tracing", EXAMPLES].contains(&need) || tools::known(need).is_some()
+/// Fails if a test is ignored for anything but known needs.
+pub fn check_spelling(test: &ListedTest) -> Result<(), String> {
+    let is_known =
+        |need: &&str| [LONG, GATE, EXAMPLES, BROWSER, TRACING].contains(need) || tools::known(need).is_some();
+    let needs = test.all_needs();
+    match &test.reason {
+        Some(reason) if needs.is_empty() || !needs.iter().all(is_known) => {
+            Err(format!("{} is switched off, because `{reason}` is no list of known needs", test.name))
+        }
+        _ => Ok(()),
+    }
 }
 
-fn problem(root: &Path, need: &str) -> Result<Option<String>, String> {
-    if need == "tracing" {
-        return Ok(problem(root, "shell")?.or_else(|| tracing_problem(root)));
-    }
-    let tool = [tools::known(need).ok_or_else(|| format!("`{need}` is not a known need"))?];
-    Ok(Tools::find_or_install(tool.iter()).problem(&tool))
+/// Whether a test has to pass with only Rust in `PATH`.
+pub fn needs_only_rust(test: &ListedTest) -> bool {
+    test.all_needs().iter().all(|need| *need == GATE)
 }
 
 /// Asks the program that the tests have built, which knows the cures. Its other errors are left to the tests.
@@ -90,7 +114,7 @@ fn tracing_problem(root: &Path) -> Option<String> {
         let cure = "on Ubuntu: sysctl kernel.apparmor_restrict_unprivileged_userns=0";
         return Some(format!("needs Linux with user namespaces, and `unshare` ({cure})"));
     }
-    let mut fencepost = Command::new(process::target(root).join("debug/fencepost-under-test"));
+    let mut fencepost = Command::new(process::program_of_tests(root));
     let error =
         process::output_of(fencepost.args(["try", "--no-fault", "--server", "model"])).err()?.to_string();
     let cure = error.lines().find_map(|line| line.strip_prefix("error: "));
@@ -101,29 +125,29 @@ fn tracing_problem(root: &Path) -> Option<String> {
 mod tests {
     use super::*;
 
-    /// The numbers of tests that run and that are left out, and the unmet needs.
-    fn select(reason: &str, tier: Tier) -> Result<(usize, usize, String), String> {
-        let mut needs = Needs([("etcd".into(), Some("install it".into())), ("go".into(), None)].into());
+    /// The number of tests that run, and the unmet needs.
+    fn select(reason: &str) -> Result<(usize, String), String> {
+        let known = [("etcd".into(), Some("install it".into())), ("go".into(), None)].into();
+        let mut needs = Needs { known, ..Needs::of(ProgramSelection::Tested) };
         let test = ListedTest { reason: Some(reason.into()), ..ListedTest::default() };
-        let Selection { runnable, left_out, not_run } = needs.select(Path::new(""), vec![test], tier)?;
-        Ok((runnable.len(), left_out, not_run.into_iter().map(|(_, needs)| needs).collect()))
+        let Selection { runnable, not_run } = needs.select(Path::new(""), vec![test])?;
+        Ok((runnable.len(), not_run.into_iter().map(|(_, needs)| needs).collect()))
     }
 
     #[test]
     fn a_test_runs_only_if_all_its_needs_are_met() {
-        let [runs, left_out, lacks] = [(1, 0, "".into()), (0, 1, "".into()), (0, 0, "etcd".into())].map(Ok);
-        assert_eq!(select("needs go", Tier::Whole), runs);
-        assert_eq!(select("needs go", Tier::Fast), left_out);
-        assert_eq!(select("needs go, etcd", Tier::Whole), lacks);
-        assert_eq!(select("needs --long, go", Tier::Long), runs);
-        assert_eq!(select("needs --long, etcd", Tier::Long), lacks);
-        assert_eq!(select("needs --long, etcd", Tier::Whole), left_out);
+        let [runs, lacks] = [(1, "".into()), (0, "etcd".into())].map(Ok);
+        assert_eq!(select("needs go"), runs);
+        assert_eq!(select("needs the gate"), runs);
+        assert_eq!(select("needs go, etcd"), lacks);
+        assert_eq!(select("needs --long, go"), runs);
+        assert_eq!(select("needs --long, etcd"), lacks);
     }
 
     #[test]
     fn a_test_that_is_switched_off_is_an_error() {
         for reason in ["", "flaky", "needs a fix", "needs --long, etdc"] {
-            assert!(select(reason, Tier::Whole).is_err(), "{reason}");
+            assert!(select(reason).is_err(), "{reason}");
         }
     }
 }

@@ -1,6 +1,5 @@
-//! Splits the gate into parts that can run alone, on several machines.
+//! Shares the tests or the sweeps among several machines.
 
-use super::steps::StepAction;
 use std::str::FromStr;
 
 #[derive(Clone, Copy, Debug)]
@@ -11,9 +10,9 @@ pub struct Partition {
 }
 
 impl Partition {
-    /// Every part installs the programs, and takes a share of the queue. The other steps belong to the first part.
-    pub fn has(self, step: &StepAction) -> bool {
-        self.number == 1 || matches!(step, StepAction::Programs | StepAction::OtherTests)
+    /// The first machine also takes the steps that cannot be shared.
+    pub fn is_first(self) -> bool {
+        self.number == 1
     }
 
     /// Deals the tests out in turn, which spreads the long ones of a module over the parts.

@@ -2,20 +2,28 @@
 //!
 //! The queue is not `cargo-nextest`, which cannot select tests by the reason in `ignore`.
 
-use super::needs::Selection;
+use super::needs::{Selection, needs_only_rust};
 use super::processors;
 use super::test_list::ListedTest;
 use super::test_results::TestResults;
-use super::tier::Tier;
 use crate::outcome::TaskOutcome;
 use crate::process;
 use std::io::{self, Read, Seek};
 use std::process::{Command, Stdio};
-use std::sync::{Mutex, mpsc};
+use std::sync::{LazyLock, Mutex, mpsc};
+use std::time::Duration;
 use std::{env, thread};
 
-pub fn run(selection: Selection, tier: Tier, results: &mut TestResults) -> io::Result<TaskOutcome> {
-    let toolchain = process::output_of(Command::new("rustc").args(["--print", "sysroot"]))? + "/bin";
+/// A test that takes longer is stopped, and fails.
+const TIME_LIMIT: Duration = Duration::from_secs(3_600);
+
+/// The folder with `cargo` and `rustc`.
+static TOOLCHAIN: LazyLock<String> = LazyLock::new(|| {
+    let sysroot = process::output_of(Command::new("rustc").args(["--print", "sysroot"]));
+    sysroot.expect("rustc has just built the tests") + "/bin"
+});
+
+pub fn run(selection: Selection, results: &mut TestResults) -> TaskOutcome {
     let mut tests = selection.runnable;
     // Most tests without needs are short, so they come last and fill the gaps.
     tests.sort_by_key(|test| test.reason.is_none());
@@ -24,12 +32,9 @@ pub fn run(selection: Selection, tier: Tier, results: &mut TestResults) -> io::R
     let (sender, finished) = mpsc::channel();
     thread::scope(|scope| {
         for (index, sender) in vec![sender; threads()].into_iter().enumerate() {
-            let all = std::iter::from_fn(next).map(|test| run_one(test, tier, &toolchain));
+            let all = std::iter::from_fn(next).map(|test| run_one(test, &[]));
             scope.spawn(move || {
-                // The last long sweep needs all processors. So that tier also runs each test with several jobs.
-                if tier != Tier::Long
-                    && let Err(error) = processors::keep_on(index)
-                {
+                if let Err(error) = processors::keep_on(index) {
                     println!("tests cannot be kept on one processor, and will take longer: {error}");
                 }
                 all.for_each(|result| drop(sender.send(result)));
@@ -37,46 +42,45 @@ pub fn run(selection: Selection, tier: Tier, results: &mut TestResults) -> io::R
         }
         finished.iter().for_each(|result| results.add(&result));
     });
-    (results.left_out, results.not_run) = (selection.left_out, selection.not_run);
-    Ok(match results.not_run.len() {
-        count if count == 0 || results.failed > 0 => results.judge(true),
-        count => TaskOutcome::NotRun(format!("{count} tests cannot run here; they are listed above")),
-    })
+    results.not_run = selection.not_run;
+    results.judge_with_needs()
 }
 
-/// One for each processor. While a test waits, its processor compiles for later steps.
+/// One for each processor.
 fn threads() -> usize {
     let wanted = env::var("RUST_TEST_THREADS").ok().and_then(|count| count.parse().ok());
     wanted.unwrap_or_else(|| thread::available_parallelism().map_or(1, usize::from))
 }
 
-/// Prints the result in cargo's format, after the test's output if it fails.
+/// Runs a test with these environment variables. Prints the result in cargo's format, after the test's output if it fails.
 #[expect(clippy::disallowed_types, reason = "tasks report wall time and simulate nothing")]
-fn run_one(test: &ListedTest, tier: Tier, toolchain: &str) -> TestResults {
+pub fn run_one(test: &ListedTest, variables: &[(&str, String)]) -> TestResults {
     let mut command = Command::new(&test.binary);
     command.args(["--include-ignored", "--exact", &test.name]).current_dir(&test.folder);
-    command.env("CARGO", format!("{toolchain}/cargo")).env("CARGO_MANIFEST_DIR", &test.folder);
-    command.envs(tier.variable()).envs(test.reason.is_none().then_some(("PATH", toolchain)));
+    command.env("CARGO", format!("{}/cargo", *TOOLCHAIN)).env("CARGO_MANIFEST_DIR", &test.folder);
+    command.envs(variables.iter().cloned()).envs(needs_only_rust(test).then_some(("PATH", &*TOOLCHAIN)));
     let begun = std::time::Instant::now();
     let failure = pass(command).err();
-    let (word, failed) = if failure.is_some() { ("FAILED", 1) } else { ("ok", 0) };
-    let line = format!("test {} ... {word} <{:.3}s>", test.name, begun.elapsed().as_secs_f64());
-    println!("{}{line}", failure.map(|output| format!("{output}\n")).unwrap_or_default());
-    let mut results = TestResults { binaries: 1, passed: 1 - failed, failed, ..TestResults::default() };
-    results.read(&line);
-    results
+    if let Some(output) = &failure {
+        println!("{output}");
+    }
+    TestResults::announce(&test.name, failure.is_none(), begun.elapsed().as_secs_f64())
 }
 
 /// Fails with the command's output, unless it has run one test and passed it.
 fn pass(mut command: Command) -> io::Result<()> {
     // A pipe would stay open for as long as a server that a failed test has left behind.
     let (mut file, mut output) = (tempfile::tempfile()?, Vec::new());
-    let status = command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file.try_clone()?).status()?;
+    command.stdin(Stdio::null()).stdout(file.try_clone()?).stderr(file.try_clone()?);
+    let status = crate::time_limit::wait(command.spawn()?, TIME_LIMIT)?;
     file.rewind()?;
     file.read_to_end(&mut output)?;
     let output = String::from_utf8_lossy(&output);
-    let has_passed = status.success() && output.contains("test result: ok. 1 passed;");
-    has_passed.then_some(()).ok_or_else(|| io::Error::other(format!("{output}{status}")))
+    match status {
+        Some(status) if status.success() && output.contains("test result: ok. 1 passed;") => Ok(()),
+        Some(status) => Err(io::Error::other(format!("{output}{status}"))),
+        None => Err(io::Error::other(format!("{output}stopped after {} min", TIME_LIMIT.as_secs() / 60))),
+    }
 }
 
 #[cfg(test)]
@@ -86,13 +90,13 @@ mod tests {
     fn outcome(names: &[&str], not_run: Vec<(String, String)>) -> (&'static str, u32) {
         let test = |name: &&str| ListedTest {
             name: (*name).to_owned(),
-            reason: None,
             binary: env::current_exe().unwrap(),
             folder: process::root(),
+            ..ListedTest::default()
         };
-        let selection = Selection { runnable: names.iter().map(test).collect(), left_out: 0, not_run };
+        let selection = Selection { runnable: names.iter().map(test).collect(), not_run };
         let mut results = TestResults::default();
-        (run(selection, Tier::Whole, &mut results).unwrap().word(), results.passed)
+        (run(selection, &mut results).word(), results.passed)
     }
 
     #[test]

@@ -1,105 +1,78 @@
 //! The steps of `cargo xtask test`, in the order in which they run.
 //!
-//! Plain `cargo test` comes first. All other tests share its build, and run from one queue.
-//!
 //! The gate type-checks lock projects against its own build of the library. The long sweeps use cargo for that, in
 //! `target/bare`.
 
+use super::needs::EXAMPLES;
+use super::part::Part::{self, Lints, Systems, Try, Workbench};
 use crate::process::BuildRuntime::{self, Bare, Madsim};
+
+pub struct Step {
+    pub part: Part,
+    pub name: &'static str,
+    pub action: StepAction,
+}
 
 pub enum StepAction {
     /// Checks the project's own rules, in this process.
     Tidy,
-    /// Installs what the example programs need, because tests start them.
+    /// Installs what the example programs need. Any other step that needs them would do that too.
     Programs,
     /// Runs the linters and type checkers of the example services.
     ServiceLints,
     ShellLints,
     /// Runs plain `cargo test`.
-    Workbench,
-    /// Runs the tests of the other crates and of real programs, as far as this machine can.
+    CargoTest,
+    /// Runs the tests of the step's part that plain `cargo test` leaves out, as far as this machine can.
     OtherTests,
     OtherDocTests,
     /// Repeats a few runs on other people's packages, and compares them with the stored results.
     KnownBugs,
-    /// Runs every suite, model and preset at its defaults. Only `--long` has this step.
-    Shipped,
-    /// Runs cargo with these arguments. `cargo test` fails if no test ran.
-    Cargo(BuildRuntime, &'static [&'static str]),
+    /// Runs cargo with these arguments, which spaces separate. `cargo test` fails if no test ran.
+    Cargo(BuildRuntime, &'static str),
 }
 
-/// Each step with its name in the summary. Clippy comes late, so that its work fills the idle time of the steps before it.
-pub const STEPS: &[(&str, StepAction)] = &[
-    ("cargo test", StepAction::Workbench),
-    ("programs", StepAction::Programs),
-    ("service lints", StepAction::ServiceLints),
-    ("shell lints", StepAction::ShellLints),
-    ("format", StepAction::Cargo(Madsim, &["fmt", "--all", "--check"])),
-    ("tidy", StepAction::Tidy),
-    ("other tests", StepAction::OtherTests),
-    ("known bugs", StepAction::KnownBugs),
-    (
-        "object stores",
-        StepAction::Cargo(Bare, &["test", "--manifest-path", "crates/fencepost-copy/Cargo.toml"]),
-    ),
-    ("doc tests", StepAction::OtherDocTests),
-    ("lints", StepAction::Cargo(Madsim, &["clippy", "--workspace", "--all-targets", "--", "-D", "warnings"])),
-    (
-        "minimal lints",
-        StepAction::Cargo(
-            Madsim,
-            &["clippy", "-p", "fencepost", "--no-default-features", "--", "-D", "warnings"],
-        ),
-    ),
+const fn step(part: Part, name: &'static str, action: StepAction) -> Step {
+    Step { part, name, action }
+}
+
+const fn lint(name: &'static str, arguments: &'static str) -> Step {
+    step(Lints, name, StepAction::Cargo(Madsim, arguments))
+}
+
+pub const STEPS: &[Step] = &[
+    lint("format", "fmt --all --check"),
+    step(Lints, "tidy", StepAction::Tidy),
+    step(Lints, "shell scripts", StepAction::ShellLints),
+    // These two leave a processor idle, which meanwhile compiles for the later steps.
+    step(Lints, "programs", StepAction::Programs),
+    step(Lints, "example services", StepAction::ServiceLints),
+    lint("clippy", "clippy --workspace --all-targets -- -D warnings"),
+    lint("clippy without `full`", "clippy -p fencepost --no-default-features -- -D warnings"),
     // Only this step builds the catalogue without the simulator.
-    (
-        "tokio lints",
-        StepAction::Cargo(
-            Madsim,
-            &["clippy", "-p", "fencepost-tokio", "--all-targets", "--all-features", "--", "-D", "warnings"],
-        ),
-    ),
-    (
-        "io lints",
-        StepAction::Cargo(
-            Madsim,
-            &["clippy", "-p", "fencepost-io", "--no-default-features", "--", "-D", "warnings"],
-        ),
-    ),
-    (
-        "openraft lints",
-        StepAction::Cargo(
-            Madsim,
-            &[
-                "clippy",
-                "--manifest-path",
-                "examples/openraft/Cargo.toml",
-                "--all-targets",
-                "--",
-                "-D",
-                "warnings",
-            ],
-        ),
+    lint("clippy of tokio", "clippy -p fencepost-tokio --all-targets --all-features -- -D warnings"),
+    lint("clippy of io", "clippy -p fencepost-io --no-default-features -- -D warnings"),
+    lint(
+        "clippy of openraft",
+        "clippy --manifest-path examples/openraft/Cargo.toml --all-targets -- -D warnings",
     ),
     // It shares the build of the other example.
-    (
-        "multi-paxos lints",
-        StepAction::Cargo(
-            Madsim,
-            &[
-                "clippy",
-                "--manifest-path",
-                "examples/multi-paxos/Cargo.toml",
-                "--target-dir",
-                "examples/openraft/target",
-                "--",
-                "-D",
-                "warnings",
-            ],
-        ),
+    lint(
+        "clippy of multi-paxos",
+        "clippy --manifest-path examples/multi-paxos/Cargo.toml --target-dir examples/openraft/target -- -D warnings",
     ),
-    ("shipped", StepAction::Shipped),
-    ("documentation", StepAction::Cargo(Madsim, &["doc", "--workspace", "--no-deps"])),
+    lint("documentation", "doc --workspace --no-deps"),
+    step(Workbench, "cargo test", StepAction::CargoTest),
+    step(Workbench, "other tests", StepAction::OtherTests),
+    step(Workbench, "doc tests", StepAction::OtherDocTests),
+    step(
+        Workbench,
+        "object stores",
+        StepAction::Cargo(Bare, "test --manifest-path crates/fencepost-copy/Cargo.toml"),
+    ),
+    step(Systems, "tests", StepAction::OtherTests),
+    step(Try, "tests", StepAction::OtherTests),
+    step(Try, "known bugs", StepAction::KnownBugs),
 ];
 
 pub const SCRIPTS: [&str; 9] = [
@@ -122,8 +95,8 @@ impl StepAction {
     pub fn needs(&self) -> &'static [&'static str] {
         match self {
             StepAction::ShellLints => &["shellcheck"],
-            StepAction::ServiceLints => &["examples"],
-            StepAction::KnownBugs => &["tracing", "examples", "redis-server"],
+            StepAction::Programs | StepAction::ServiceLints => &[EXAMPLES],
+            StepAction::KnownBugs => &["tracing", EXAMPLES, "redis-server"],
             StepAction::Cargo(Bare, _) => &["python3"],
             _ => &[],
         }
@@ -133,16 +106,28 @@ impl StepAction {
     pub fn title(&self) -> String {
         match self {
             StepAction::Tidy => "cargo xtask tidy".into(),
-            StepAction::Shipped => "cargo xtask shipped".into(),
             StepAction::Programs => "cargo xtask programs".into(),
             StepAction::ServiceLints => "cargo xtask programs --lint".into(),
             StepAction::ShellLints => format!("shellcheck {}", SCRIPTS.join(" ")),
-            StepAction::Workbench => "cargo test".into(),
+            StepAction::CargoTest => "cargo test".into(),
             StepAction::OtherTests => "cargo test --workspace --tests -- --include-ignored NAMES".into(),
             StepAction::OtherDocTests => "cargo test --workspace --doc -- FOLDERS".into(),
             StepAction::KnownBugs => crate::packages::repeat_command(),
-            StepAction::Cargo(Madsim, args) => format!("cargo {}", args.join(" ")),
-            StepAction::Cargo(Bare, args) => format!("cargo {} (without madsim)", args.join(" ")),
+            StepAction::Cargo(Madsim, args) => format!("cargo {args}"),
+            StepAction::Cargo(Bare, args) => format!("cargo {args} (without madsim)"),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn lints_come_first_and_each_other_part_runs_its_tests() {
+        let parts = Vec::from_iter(STEPS.chunk_by(|one, next| one.part == next.part).map(|it| it[0].part));
+        assert_eq!(parts, Part::ALL);
+        let with_tests = STEPS.iter().filter(|step| matches!(step.action, StepAction::OtherTests));
+        assert_eq!(Vec::from_iter(with_tests.map(|step| step.part)), Part::ALL[1..]);
     }
 }

@@ -1,4 +1,4 @@
-//! Builds the tests of the whole workspace, and lists those that plain `cargo test` does not run.
+//! Builds the tests of the whole workspace, and lists them with their needs.
 
 use super::test_results::TestResults;
 use crate::process::{self, BuildRuntime::Madsim};
@@ -16,13 +16,37 @@ pub struct ListedTest {
     /// The text of its `ignore`; `None` if it needs only Rust.
     pub reason: Option<String>,
     pub binary: PathBuf,
+    /// The name of the library or test target that it belongs to.
+    pub target: String,
     /// The folder of its package.
     pub folder: PathBuf,
 }
 
-/// Returns all ignored tests, and all tests of the crates outside the workbench. The order is the same on every machine.
-pub fn remaining(root: &Path) -> io::Result<Vec<ListedTest>> {
+impl ListedTest {
+    pub fn all_needs(&self) -> Vec<&str> {
+        let list = self.reason.as_deref().and_then(|reason| reason.strip_prefix("needs "));
+        list.map(|list| list.split(", ").collect()).unwrap_or_default()
+    }
+
+    pub fn needs(&self, need: &str) -> bool {
+        self.all_needs().contains(&need)
+    }
+}
+
+/// Returns the tests that plain `cargo test` ignores or does not build.
+pub fn beyond_cargo_test(root: &Path) -> io::Result<Vec<ListedTest>> {
     let workspace = MetadataCommand::new().current_dir(root).no_deps().exec().map_err(io::Error::other)?;
+    let is_in_workbench = |test: &ListedTest| {
+        let mut packages = workspace.workspace_default_packages().into_iter();
+        packages.any(|package| package.manifest_path.parent().is_some_and(|it| it == test.folder))
+    };
+    let mut tests = all(root)?;
+    tests.retain(|test| test.reason.is_some() || !is_in_workbench(test));
+    Ok(tests)
+}
+
+/// Returns every test. The order is the same on every machine.
+pub fn all(root: &Path) -> io::Result<Vec<ListedTest>> {
     let mut build = process::cargo(root, Madsim, &BUILD);
     let built = build.arg("--message-format=json-render-diagnostics").stderr(Stdio::inherit()).output()?;
     if !built.status.success() {
@@ -32,16 +56,14 @@ pub fn remaining(root: &Path) -> io::Result<Vec<ListedTest>> {
     for message in Message::parse_stream(built.stdout.as_slice()) {
         let Message::CompilerArtifact(artifact) = message? else { continue };
         let Some(binary) = artifact.executable.filter(|_| artifact.profile.test) else { continue };
-        let is_workbench = workspace.workspace_default_members.contains(&artifact.package_id);
         let folder = artifact.manifest_path.parent().expect("a manifest lies in a folder");
-        let listed = tests_in(binary.as_ref(), folder.as_ref())?;
-        tests.extend(listed.into_iter().filter(|test| test.reason.is_some() || !is_workbench));
+        tests.extend(tests_in(binary.as_ref(), &artifact.target.name, folder.as_ref())?);
     }
-    tests.sort_by_cached_key(|test| (test.folder.clone(), test.name.clone(), test.binary.clone()));
+    tests.sort_by_cached_key(|test| (test.folder.clone(), test.name.clone(), test.target.clone()));
     Ok(tests)
 }
 
-fn tests_in(binary: &Path, folder: &Path) -> io::Result<Vec<ListedTest>> {
+fn tests_in(binary: &Path, target: &str, folder: &Path) -> io::Result<Vec<ListedTest>> {
     let names = |flags: &[&str]| -> io::Result<Vec<String>> {
         let list = process::output_of(Command::new(binary).args(flags))?;
         Ok(list.lines().filter_map(|line| line.strip_suffix(": test")).map(str::to_owned).collect())
@@ -56,7 +78,7 @@ fn tests_in(binary: &Path, folder: &Path) -> io::Result<Vec<ListedTest>> {
     }
     let test = |name: String| {
         let reason = skipped.reasons.iter().find(|(test, _)| *test == name).map(|(_, reason)| reason.clone());
-        ListedTest { name, reason, binary: binary.into(), folder: folder.into() }
+        ListedTest { name, reason, binary: binary.into(), target: target.into(), folder: folder.into() }
     };
     Ok(names(&["--list"])?.into_iter().map(test).collect())
 }
@@ -67,7 +89,7 @@ mod tests {
 
     #[test]
     fn tests_are_listed_with_their_needs() {
-        let tests = tests_in(&std::env::current_exe().unwrap(), Path::new("")).unwrap();
+        let tests = tests_in(&std::env::current_exe().unwrap(), "xtask", Path::new("")).unwrap();
         let reason = |name| tests.iter().find(|test| test.name.ends_with(name)).unwrap().reason.as_deref();
         assert_eq!(reason("tests_are_listed_with_their_needs"), None);
         assert_eq!(reason("linting_goes_on_after_a_failure"), Some("needs shell"));

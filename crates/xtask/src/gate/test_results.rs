@@ -12,7 +12,7 @@ pub struct TestResults {
     pub ignored: u32,
     /// The names of these tests, each with the text of its attribute.
     pub reasons: Vec<(String, String)>,
-    /// The number of tests that the tier leaves out.
+    /// The number of long sweeps that were left out.
     pub left_out: usize,
     /// The tests that this machine cannot run, each with what it lacks.
     pub not_run: Vec<(String, String)>,
@@ -23,6 +23,16 @@ pub struct TestResults {
 }
 
 impl TestResults {
+    /// Prints the result of one test in cargo's format, and returns it.
+    pub fn announce(name: &str, has_passed: bool, seconds: f64) -> TestResults {
+        let (word, passed) = if has_passed { ("ok", 1) } else { ("FAILED", 0) };
+        let line = format!("test {name} ... {word} <{seconds:.3}s>");
+        println!("{line}");
+        let mut results = TestResults { binaries: 1, passed, failed: 1 - passed, ..TestResults::default() };
+        results.read(&line);
+        results
+    }
+
     pub fn read(&mut self, line: &str) {
         let (line, seconds) =
             line.strip_suffix("s>").and_then(|it| it.rsplit_once(" <")).unwrap_or((line, ""));
@@ -70,6 +80,14 @@ impl TestResults {
             TaskOutcome::Failed("selected no test".into())
         } else {
             TaskOutcome::Passed
+        }
+    }
+
+    /// Like [`TestResults::judge`], for tests that ran one by one, as far as their needs were met.
+    pub fn judge_with_needs(&self) -> TaskOutcome {
+        match self.not_run.len() {
+            count if count == 0 || self.failed > 0 => self.judge(true),
+            count => TaskOutcome::NotRun(format!("{count} tests cannot run here; they are listed above")),
         }
     }
 

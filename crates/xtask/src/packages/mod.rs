@@ -79,7 +79,7 @@ pub fn repeat(root: &Path) -> io::Result<()> {
     let (cases, _) = case::all(root)?;
     let options = Options { check: true, ..Options::default() };
     let selected = select(&cases, &REPEATED.map(str::to_owned))?;
-    run_versions(root, &options, &process::target(root).join("debug/fencepost-under-test"), selected)
+    run_versions(root, &options, &process::program_of_tests(root), selected)
 }
 
 /// The command that does the same as [`repeat`].

@@ -7,9 +7,11 @@ use crate::tools::Tools;
 
 pub const FOLDER: &str = "tests/browser";
 
-/// `tools` has to include `node` and `npm`.
-pub fn install(root: &Path, tools: &Tools) -> Result<(), String> {
+/// Installs the driver, and Chromium if that is missing. The error says what could not be installed.
+pub fn install(root: &Path) -> Result<(), String> {
     let project =
         ExampleProject::open(root.join(FOLDER), FOLDER.to_owned()).map_err(|error| error.to_string())?;
-    tools.problem(project.language.tools).map_or_else(|| project.install(tools), Err)
+    let needed = [project.language.tools, &["chromium"]].concat();
+    let tools = Tools::find_or_install(needed.iter());
+    tools.problem(&needed).map_or_else(|| project.install(&tools), Err)
 }

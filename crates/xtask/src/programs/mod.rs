@@ -144,7 +144,7 @@ fn prepare(root: &Path, selection: ProgramSelection) -> io::Result<Prepared> {
     prepared
         .problems
         .extend(tools.problem(systems::TOOLS).map_or_else(|| systems::install(root), |it| vec![it]));
-    prepared.problems.extend(browser::install(root, &tools).err());
+    prepared.problems.extend(browser::install(root).err());
     for (project, problem) in projects.iter().zip(install(&projects, &tools)) {
         prepared.problems.extend(problem.iter().map(|problem| format!("{}: {problem}", project.name)));
         if project.is_in(&root.join(services::FOLDER)) {

@@ -1,0 +1,137 @@
+//! Lists the long sweeps, and runs one.
+
+use crate::gate::needs::{LONG, Needs};
+use crate::gate::queue;
+use crate::gate::test_list::ListedTest;
+use crate::gate::test_results::TestResults;
+use crate::{process, shipped};
+use std::path::Path;
+
+pub const GROUPS: usize = 5;
+
+/// The test that audits the settings from `AUDIT_FROM` to `AUDIT_TO` of `AUDIT_SEED`.
+const AUDIT: &str = "audit::the_grid_is_right_for_new_settings";
+const SETTINGS_PER_BATCH: u32 = 150;
+/// With `--all`, the audit has this many batches.
+const ALL_BATCHES: u32 = 14;
+
+/// The beginnings of the names of the tests that the gate runs with a sample, and `--long` in full.
+const SAMPLED: &str = include_str!("../../../../tests/support/sampled.txt");
+
+pub enum Sweep {
+    Test {
+        test: ListedTest,
+        variables: Vec<(&'static str, String)>,
+    },
+    /// A command of `cargo xtask shipped`. It runs in the build of the tests, which also checks for overflows.
+    Command(String),
+}
+
+pub struct SweepGroup {
+    pub name: &'static str,
+    pub takes_turns: bool,
+    pub sweeps: Vec<Sweep>,
+}
+
+/// The groups in the order in which they run. Those that take turns come last.
+pub fn all(
+    tests: &[ListedTest],
+    commands: &[String],
+    seed: u32,
+    runs_all: bool,
+) -> Result<[SweepGroup; GROUPS], String> {
+    let audit = tests.iter().find(|test| test.name == AUDIT).ok_or_else(|| format!("{AUDIT} is missing"))?;
+    let batches = if runs_all { ALL_BATCHES } else { 1 };
+    let audits = (0..batches).map(|batch| audit_batch(audit, seed, batch)).collect();
+    let with = |subcommand: &str| {
+        let wanted = commands.iter().filter(|command| command.split(' ').next() == Some(subcommand));
+        wanted.cloned().map(Sweep::Command).collect()
+    };
+    Ok([
+        SweepGroup { name: "audit", takes_turns: false, sweeps: audits },
+        SweepGroup { name: "compare", takes_turns: false, sweeps: with("compare") },
+        SweepGroup { name: "suites", takes_turns: true, sweeps: with("run") },
+        SweepGroup { name: "verify", takes_turns: true, sweeps: with("verify") },
+        SweepGroup { name: "other sweeps", takes_turns: true, sweeps: long_tests(tests, SAMPLED)? },
+    ])
+}
+
+fn audit_batch(audit: &ListedTest, seed: u32, batch: u32) -> Sweep {
+    let from = batch * SETTINGS_PER_BATCH;
+    let numbers = [("AUDIT_SEED", seed), ("AUDIT_FROM", from), ("AUDIT_TO", from + SETTINGS_PER_BATCH)];
+    let variables = numbers.map(|(name, number)| (name, number.to_string())).to_vec();
+    Sweep::Test { test: audit.clone(), variables }
+}
+
+/// The tests that only `--long` runs, and those that it runs in full. Fails if a line of `sampled` names no test.
+fn long_tests(tests: &[ListedTest], sampled: &str) -> Result<Vec<Sweep>, String> {
+    if let Some(stale) = sampled.lines().find(|line| !tests.iter().any(|test| test.name.starts_with(line))) {
+        return Err(format!("`{stale}` in tests/support/sampled.txt names no test"));
+    }
+    let is_long =
+        |test: &&ListedTest| test.needs(LONG) || sampled.lines().any(|it| test.name.starts_with(it));
+    let sweep = |test: &ListedTest| Sweep::Test {
+        test: test.clone(),
+        variables: vec![("FENCEPOST_LONG", "1".into())],
+    };
+    Ok(tests.iter().filter(is_long).filter(|test| test.name != AUDIT).map(sweep).collect())
+}
+
+impl Sweep {
+    pub fn name(&self) -> &str {
+        match self {
+            Sweep::Test { test, .. } => &test.name,
+            Sweep::Command(command) => command,
+        }
+    }
+
+    /// Installs what the sweep needs, and runs it if that has worked.
+    pub fn run(&self, root: &Path, needs: &mut Needs) -> Result<TestResults, String> {
+        match self {
+            Sweep::Test { test, variables } => {
+                let not_run = needs.select(root, vec![test.clone()])?.not_run;
+                if !not_run.is_empty() {
+                    return Ok(TestResults { not_run, ..TestResults::default() });
+                }
+                Ok(queue::run_one(test, variables))
+            }
+            Sweep::Command(command) => {
+                let program = process::program_of_tests(root);
+                let result = shipped::run_one(&program, command).map_err(|error| error.to_string())?;
+                Ok(TestResults::announce(command, result.surprise.is_none(), result.seconds))
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn test(name: &str, reason: Option<&str>) -> ListedTest {
+        ListedTest { name: name.into(), reason: reason.map(String::from), ..ListedTest::default() }
+    }
+
+    #[test]
+    fn the_gate_is_repeated_only_where_it_has_a_sample() {
+        let tests = [
+            test("whole", None),
+            test("slow", Some("needs the gate")),
+            test("sampled::one", None),
+            test("sweep", Some("needs --long, etcd")),
+            test(AUDIT, Some("needs --long")),
+        ];
+        let sweeps = long_tests(&tests, "sampled::").unwrap();
+        assert_eq!(Vec::from_iter(sweeps.iter().map(Sweep::name)), ["sampled::one", "sweep"]);
+        assert!(long_tests(&tests, "renamed::").is_err());
+    }
+
+    #[test]
+    fn batches_of_the_audit_share_the_seed_and_no_setting() {
+        let numbers = |batch| match audit_batch(&test(AUDIT, None), 77, batch) {
+            Sweep::Test { variables, .. } => Vec::from_iter(variables.into_iter().map(|(_, value)| value)),
+            Sweep::Command(_) => unreachable!(),
+        };
+        assert_eq!([numbers(0), numbers(1)], [["77", "0", "150"], ["77", "150", "300"]]);
+    }
+}
