@@ -4,9 +4,9 @@
 //! The expected behaviour after a failed renewal comes from each library's source code and from runs of the
 //! real clients.
 
-use crate::support::advice::{Advised, ORDINARY};
+use crate::support::advice::{Advised, ORDINARY, THOROUGH, parsed};
 use crate::support::{CATALOGUE, sample};
-use fencepost::advise::{Headroom, MeasuredTolerance, MissingFigure};
+use fencepost::advise::{Headroom, MeasuredTolerance, MissingFigure, formula};
 use fencepost::{StopFlag, ViolationSignature, shrink_found};
 use fencepost_model::{Hazard, Site, ToleratedAmount, property_name};
 use fencepost_sim::Runtime;
@@ -38,7 +38,7 @@ fn a_restart_must_not_outlast_the_lease() {
             "lock = {{ preset = 'redisson-rlock', replicas = 0, persistence = 'aof-always' }}\n\
              [environment]\nfailover = {{ detect = '{takes}' }}\nholds = {{ max = '10m' }}"
         );
-        Advised::of(&file).row(Hazard::Failover).headroom
+        Advised::about(&[Hazard::Failover], &file).row(Hazard::Failover).headroom
     };
     assert!(matches!(headroom("5s"), Headroom::Left(_)));
     assert!(matches!(headroom("40s"), Headroom::Short(_)));
@@ -56,13 +56,13 @@ fn work_that_outlives_its_lease_comes_first() {
         ("preset = 'redis-py', timeout = '6s'", "30s", "client.lock(\"orders\", timeout="),
     ] {
         let file = format!("lock = {{ {lock} }}\n[environment]\nholds = {{ max = '{hold}' }}");
-        let advised = Advised::of(&file);
+        let advised = Advised::about(&[Hazard::Pause], &file);
         assert!(advised.text.starts_with("No: the work takes up to "));
         assert!(advised.text.contains(remedy));
         assert_eq!(advised.row(Hazard::Pause).headroom, Headroom::BrokenAnyway);
         assert!(!advised.text.contains("enough"));
         // Control: the same lock with work that fits into the lease.
-        let advised = Advised::of(&file.replace(hold, "1s"));
+        let advised = Advised::about(&[Hazard::Pause], &file.replace(hold, "1s"));
         assert!(advised.result.long_work.is_none());
     }
 }
@@ -99,7 +99,8 @@ fn results_that_need_hold_times_are_unknown_without_them() {
 /// The longest store outage that a holder tolerates during long work, in milliseconds.
 fn tolerated_outage(lock: &str) -> u64 {
     let environment = "[environment]\nholds = { max = '10m' }\nunreachable = { max = '1s' }";
-    Advised::of(&format!("lock = {{ {lock} }}\n{environment}")).safe_millis(Hazard::Unreachable)
+    Advised::about(&[Hazard::Unreachable], &format!("lock = {{ {lock} }}\n{environment}"))
+        .safe_millis(Hazard::Unreachable)
 }
 
 /// The tolerated outage reflects how each library retries a failed renewal, and whether it keeps renewing
@@ -135,11 +136,12 @@ fn renewal_fails_as_it_does_in_each_library() {
 #[test]
 fn a_lost_reply_locks_everybody_out_without_an_expiry() {
     let file = "lock = { preset = 'redis-py' }\n[environment]\nholds = { max = '1s' }";
-    let advised = Advised::of(file);
+    let advised = Advised::about(&[Hazard::LostReply], file);
     let lost = advised.row(Hazard::LostReply);
     assert_eq!(lost.headroom, Headroom::None);
     assert_eq!(lost.failing_run.as_ref().map(|(property, _)| *property), Some(property_name::PROGRESS));
-    let expiring = Advised::of(&file.replace("'redis-py'", "'redis-py', timeout = '30s'"));
+    let expiring =
+        Advised::about(&[Hazard::LostReply], &file.replace("'redis-py'", "'redis-py', timeout = '30s'"));
     assert_ne!(expiring.row(Hazard::LostReply).headroom, Headroom::None);
 }
 
@@ -149,7 +151,8 @@ fn a_lost_reply_locks_everybody_out_without_an_expiry() {
 fn a_missing_deployment_is_asked_for() {
     let headroom = |more: &str| {
         let lock = format!("lock = {{ preset = 'redisson-rlock'{more} }}");
-        let advised = Advised::of(&format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
+        let advised =
+            Advised::about(&[Hazard::Failover], &format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
         (advised.row(Hazard::Failover).headroom, advised.text)
     };
     let (unknown, text) = headroom("");
@@ -203,7 +206,8 @@ fn a_lease_may_last_a_year() {
     for lock in
         ["lock = 'redis'\nsettings = { ttl = '365d' }", "lock = { preset = 'redis-py', timeout = '24h' }"]
     {
-        let advised = Advised::of(&format!("{lock}\n[environment]\nholds = {{ max = '6h' }}"));
+        let advised =
+            Advised::about(&[Hazard::Pause], &format!("{lock}\n[environment]\nholds = {{ max = '6h' }}"));
         assert!(advised.safe_millis(Hazard::Pause) > 17 * 3_600_000);
     }
 }
@@ -226,6 +230,7 @@ fn long_sweep_formula_and_search_agree_for_every_preset() {
 /// For every kind of check at the resource, the tolerance that `advise` computes matches the one that it
 /// finds by simulation. This includes outages that delay a reply to an owner that ignores its deadline.
 #[test]
+#[ignore = "needs the gate"]
 fn formula_and_search_agree_behind_every_gate() {
     let mut files = Vec::new();
     for lock in [
@@ -254,8 +259,8 @@ fn formula_and_search_agree_behind_every_gate() {
 fn a_flawed_gate_gets_no_formula() {
     let lock = "lock = { preset = 'redis-py', timeout = '10s' }\nsettings = { fencing = true }";
     let of = |gate: &str, commit: &str| {
-        let advised = Advised::ordinary(&format!("{lock}\ngate = '{gate}'\ncommit = '{commit}'"));
-        advised.row(Hazard::Pause).formula.as_ref().map(|formula| formula.limit)
+        let file = parsed(&format!("{lock}\ngate = '{gate}'\ncommit = '{commit}'\n{ORDINARY}"));
+        formula(&CATALOGUE, &file, Hazard::Pause, THOROUGH).unwrap().map(|formula| formula.limit)
     };
     for flawed in ["token-writes-only", "token-two-step"] {
         assert_eq!((of(flawed, "at-once"), of(flawed, "after-release")), (None, None), "{flawed}");
@@ -269,12 +274,18 @@ fn a_flawed_gate_gets_no_formula() {
 /// work past its lease.
 #[test]
 fn an_outage_delays_the_reply_to_an_acquire() {
-    let advised = Advised::ordinary("lock = { preset = 'redis-py', timeout = '10s', version = '7' }");
+    let advised = Advised::ordinary_about(
+        &[Hazard::Unreachable],
+        "lock = { preset = 'redis-py', timeout = '10s', version = '7' }",
+    );
     let safe = advised.safe_millis(Hazard::Unreachable);
     // The delayed acquire reply must arrive within 5.88 s. TCP retransmits it after 3.2 s and next after
     // 6.4 s, so the outage must be shorter than 3.2 s.
     assert!((3_000..3_200).contains(&safe), "{safe} ms");
-    let obedient = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true");
+    let obedient = Advised::ordinary_about(
+        &[Hazard::Unreachable],
+        "lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true",
+    );
     assert!(matches!(obedient.row(Hazard::Unreachable).measured, MeasuredTolerance::Everything { .. }));
 }
 
@@ -288,7 +299,7 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
         (r#"{ preset = "python-redis-lock", expire = "10s", auto_renewal = true }"#, 0),
     ] {
         let long = ORDINARY.replace("\"4s\"", "\"40s\"");
-        let advised = Advised::of(&format!("lock = {lock}\n{long}"));
+        let advised = Advised::about(&[Hazard::Unreachable], &format!("lock = {lock}\n{long}"));
         let safe = advised.safe_millis(Hazard::Unreachable);
         assert!((limit..limit + 1_500).contains(&safe), "{lock}: {safe} ms");
     }
@@ -298,14 +309,15 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
 #[test]
 fn a_watchdog_lock_tolerates_its_lease_minus_the_renewal_period() {
     let file = "lock = { preset = 'redisson-rlock' }\n[environment]\nholds = { max = '10m' }";
-    let advised = Advised::of(file);
+    let advised = Advised::about(&[Hazard::Pause], file);
     let pause = advised.safe_millis(Hazard::Pause);
     assert!((19_900..20_200).contains(&pause), "expected 30s minus 10s, found {pause} ms");
 }
 
 #[test]
 fn asynchronous_replicas_leave_no_headroom_for_a_failover() {
-    let advised = Advised::ordinary(
+    let advised = Advised::ordinary_about(
+        &[Hazard::Failover],
         r#"lock = { preset = "redisson-rlock", replicas = 2, checkLockSyncedSlaves = false }"#,
     );
     let failover = advised.row(Hazard::Failover);
@@ -316,7 +328,7 @@ fn asynchronous_replicas_leave_no_headroom_for_a_failover() {
 #[test]
 fn a_hazard_without_any_headroom_gets_a_remedy() {
     let lock = "lock = 'redis'\nsettings = { ttl = '30s', persistence = 'none' }";
-    let advised = Advised::ordinary(lock);
+    let advised = Advised::ordinary_about(&[Hazard::Failover], lock);
     let failover = advised.row(Hazard::Failover);
     assert_eq!(failover.headroom, Headroom::None);
     assert_eq!(failover.remedy.as_ref().map(|remedy| remedy.change.option.as_str()), Some("persistence"));
@@ -326,7 +338,8 @@ fn a_hazard_without_any_headroom_gets_a_remedy() {
 #[test]
 fn waiting_for_a_replica_guarantees_nothing() {
     let lock = "lock = 'redis-failover'\nsettings = { ttl = '30s', renew = '10s', replicas = 1, wait = 1 }";
-    let advised = Advised::of(&format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
+    let advised =
+        Advised::about(&[Hazard::Failover], &format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
     assert_eq!(advised.row(Hazard::Failover).headroom, Headroom::NotPromised);
     assert!(advised.text.starts_with("No: nothing guarantees that this lock survives"));
 }
@@ -353,8 +366,12 @@ fn a_lock_without_an_expiry_never_recovers_from_a_dead_holder() {
 #[test]
 fn a_death_does_harm_at_a_provider_without_keys() {
     let lock = "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always', fencing = true }";
-    let of =
-        |provider: &str| Advised::ordinary(&format!("{lock}\ngate = 'token-seq'\nprovider = '{provider}'"));
+    let of = |provider: &str| {
+        Advised::ordinary_about(
+            &[Hazard::Death],
+            &format!("{lock}\ngate = 'token-seq'\nprovider = '{provider}'"),
+        )
+    };
     let open = of("none");
     let death = open.row(Hazard::Death);
     assert!(matches!(death.measured, MeasuredTolerance::Within(_)), "{:?}", death.measured);
@@ -364,7 +381,10 @@ fn a_death_does_harm_at_a_provider_without_keys() {
     assert_eq!(failing_run.violation.evidence.site(), Site::Provider);
     let keyed = of("once-per-key");
     assert_eq!(keyed.row(Hazard::Death).failing_run.as_ref().map(|(property, _)| *property), None);
-    let floored = Advised::of(&format!("{lock}\nprovider = 'none'\n{ORDINARY}\n[floor]\ndeath = 'hold'\n"));
+    let floored = Advised::about(
+        &[Hazard::Death],
+        &format!("{lock}\nprovider = 'none'\n{ORDINARY}\n[floor]\ndeath = 'hold'\n"),
+    );
     let short = floored.losses(None);
     assert!(short.iter().any(|short| short.hazard == Hazard::Death), "{short:?}");
 }
@@ -397,7 +417,7 @@ fn a_suggested_remedy_is_confirmed() {
     let text = format!(
         "lock = {{ preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }}\nheadroom = \"1s\"\n{ORDINARY}"
     );
-    let advised = Advised::of(&text);
+    let advised = Advised::about(&[Hazard::Pause], &text);
     let pause = advised.row(Hazard::Pause);
     assert!(matches!(pause.headroom, Headroom::Short(_)), "{:?}", pause.headroom);
     let remedy = pause.remedy.as_ref().expect("a longer lease helps");

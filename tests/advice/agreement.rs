@@ -162,6 +162,7 @@ fn the_files_cover_every_preset() {
 /// `remedies` tests the fault size that `advise` found harmful. With this advice file, an outage of 3 s does
 /// harm but one of 45 s does not.
 #[test]
+#[ignore = "needs the gate"]
 fn remedies_try_the_amount_that_did_harm() {
     let (number, advice) = accepted_files(202_018).next().expect("the generator is endless");
     assert_eq!(check_file(number, &advice), Ok(()));

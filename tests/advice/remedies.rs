@@ -14,9 +14,9 @@ struct RemedyReport {
     text: String,
 }
 
-/// Tries every remedy for a lock in the [`ORDINARY`] environment.
-fn remedies_for(lock: &str) -> RemedyReport {
-    let Advised { file, result, .. } = Advised::ordinary(lock);
+/// Tries every remedy against these hazards, for a lock in the [`ORDINARY`] environment.
+fn remedies_for(hazards: &[Hazard], lock: &str) -> RemedyReport {
+    let Advised { file, result, .. } = Advised::ordinary_about(hazards, lock);
     let remedies = remedies(&CATALOGUE, &file, &result, THOROUGH, &StopFlag::new(), &mut |_| {}).unwrap();
     let text = report::remedies::describe(&file, &result, &remedies);
     // Cargo shows this output only if the test fails.
@@ -55,7 +55,10 @@ fn is_lock(wanted: &str) -> impl Fn(&RemedyChange) -> bool + '_ {
 
 #[test]
 fn a_check_or_a_unique_key_cures_pauses_that_outlast_the_lease() {
-    let tried = remedies_for("lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }");
+    let tried = remedies_for(
+        &[Hazard::Pause],
+        "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }",
+    );
     a_check_at_the_resource_cures_the_effect_and_not_the_belief(&tried);
     with_a_unique_key_no_lock_is_needed(tried);
 }
@@ -76,7 +79,8 @@ fn a_check_at_the_resource_cures_the_effect_and_not_the_belief(tried: &RemedyRep
 /// Switching to the Raft lock prevents the double grant that a Redis failover causes.
 #[test]
 fn another_lock_cures_a_failover() {
-    let tried = remedies_for("lock = { preset = \"redis-py\", timeout = \"5s\", replicas = 1 }");
+    let tried =
+        remedies_for(&[Hazard::Failover], "lock = { preset = \"redis-py\", timeout = \"5s\", replicas = 1 }");
     let failover = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Failover, is);
     assert!(failover(&is_unchanged).contains(&EXCLUSIVE_GRANT));
     assert_eq!(failover(&is_lock("raft")), [""; 0]);
@@ -87,7 +91,7 @@ fn another_lock_cures_a_failover() {
 
 #[test]
 fn an_expiry_cures_a_dead_holder_and_a_check_does_not() {
-    let tried = remedies_for("lock = { preset = \"python-redis-lock\" }");
+    let tried = remedies_for(&[Hazard::Death], "lock = { preset = \"python-redis-lock\" }");
     let death = |is: &dyn Fn(&RemedyChange) -> bool| tried.broken(Hazard::Death, is);
     let expires = |change: &RemedyChange| matches!(change, RemedyChange::Expiry(_));
     assert_eq!(death(&is_unchanged), [PROGRESS]);
@@ -126,7 +130,7 @@ fn with_a_unique_key_no_lock_is_needed(mut tried: RemedyReport) {
 /// Control: with no lock and no check at the resource, the injected faults do cause lost updates.
 #[test]
 fn random_faults_lose_updates_without_a_lock() {
-    let tried = remedies_for("lock = \"none\"");
+    let tried = remedies_for(&[Hazard::Death], "lock = \"none\"");
     let days = |is: &dyn Fn(&RemedyChange) -> bool| {
         tried.row(is).stress_runs.clone().expect("there is no lock").broken
     };
@@ -149,7 +153,8 @@ fn a_stopped_search_suggests_nothing() {
 
 #[test]
 fn a_lock_that_tolerates_everything_needs_no_remedy() {
-    let tried = remedies_for("lock = \"raft\"\nobeys-deadline = true\nsettings = { ttl = \"10s\" }");
+    let all = Vec::from_iter(Hazard::ALL.iter().map(|(hazard, ..)| *hazard));
+    let tried = remedies_for(&all, "lock = \"raft\"\nobeys-deadline = true\nsettings = { ttl = \"10s\" }");
     assert_eq!(tried.row(is_unchanged).harm(), [""; 0]);
     assert!(tried.text.contains("There is nothing to remedy"));
     let others = tried.remedies.rows.iter();
@@ -163,7 +168,7 @@ fn a_lock_that_tolerates_everything_needs_no_remedy() {
 fn no_other_lock_cures_a_commit_that_comes_too_late() {
     let lock =
         "lock = { preset = \"redis-py\", timeout = \"10s\", replicas = 0 }\ncommit = \"after-release\"";
-    let tried = remedies_for(lock);
+    let tried = remedies_for(&[Hazard::Pause], lock);
     let loses = |is: &dyn Fn(&RemedyChange) -> bool| tried.row(is).harm().contains(&NO_LOST_UPDATE);
     assert!(loses(&is_unchanged));
     assert!(loses(&is_lock("raft")));
@@ -177,7 +182,10 @@ fn no_other_lock_cures_a_commit_that_comes_too_late() {
 fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
     let lock = "lock = { preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\", replicas = 0, \
                 persistence = \"aof-always\" }";
-    let mut tried = remedies_for(&format!("{lock}\ngate = \"once-per-key\"\nprovider = \"none\""));
+    let mut tried = remedies_for(
+        &[Hazard::Pause, Hazard::Death],
+        &format!("{lock}\ngate = \"once-per-key\"\nprovider = \"none\""),
+    );
     let loses = |change: &RemedyChange| tried.row(|known| known == change).harm().contains(&NO_LOST_UPDATE);
     assert!(loses(&RemedyChange::AsItIs));
     assert!(!loses(&RemedyChange::Provider));
@@ -199,8 +207,10 @@ fn a_provider_is_cured_by_a_key_and_by_nothing_else() {
 #[test]
 fn a_version_check_covers_a_failover_only_if_a_forgotten_release_expires() {
     let is_covered = |preset: &str, gate: &str| {
-        let advised =
-            Advised::ordinary(&format!("lock = {{ preset = '{preset}', replicas = 1 }}\ngate = '{gate}'"));
+        let advised = Advised::ordinary_about(
+            &[Hazard::Failover],
+            &format!("lock = {{ preset = '{preset}', replicas = 1 }}\ngate = '{gate}'"),
+        );
         let formula = advised.row(Hazard::Failover).formula.as_ref();
         formula.is_some_and(|it| it.limit == ToleratedAmount::Everything)
     };

@@ -3,6 +3,7 @@
 use super::answer::{Answer, Flaw, event};
 use super::setting::{Column, Network, Renewal, Setting, time};
 use super::{arithmetic, plain_runs};
+use crate::support::job::table;
 use serde_json::Value;
 
 const COLUMNS: [(&str, Column); 9] = [
@@ -61,14 +62,13 @@ fn as_compared(setting: &Setting, column: Column) -> Setting {
 
 /// The row of the setting's lock has to be the same beside a lock with another lease.
 pub fn company(setting: &Setting) -> Vec<(Flaw, String)> {
-    let text = format!("format = 3\ntitle = 'Drawn'\n[variant.it]\n{}", setting.lock_keys());
-    let row = |command: &str| {
-        let grid = event(command, "drawn", &text, "grid");
+    let row = |other_locks: &str| {
+        let grid = table(&format!("[job]\n{other_locks}[variant.it]\n{}", setting.lock_keys()));
         let of_lock = grid["answers"].as_array().unwrap().iter().filter(|it| it["variant"] == "it");
         let cell = |it: &Value| ["faults", "text", "damage"].map(|key| it[key].to_string()).join(" ");
         Vec::from_iter(of_lock.map(cell))
     };
-    let (alone, together) = (row("compare FILE --jobs 1"), row("compare shedlock FILE --jobs 1"));
+    let (alone, together) = (row(""), row("[variant.shedlock]\nlock.preset = 'shedlock'\n"));
     assert!(!alone.is_empty(), "two missing rows would be equal too");
     Vec::from_iter(
         (alone != together).then(|| (Flaw::DependsOnCompany, format!("{alone:?}, but {together:?}"))),

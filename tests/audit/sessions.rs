@@ -41,6 +41,7 @@ fn short_work_can_end_just_before_an_older_session_is_renewed() {
 /// Consul keeps a session for two TTLs, and its lock for 15 s more. The client renews after half a TTL, and
 /// stops its work when it hears that the session is over.
 #[test]
+#[ignore = "needs the gate"]
 fn the_lock_delay_of_consul_counts_once() {
     assert_margin("lock = 'consul', settings.ttl = '30s'", "20s", 2.0 * 30.0 + 15.0 - 30.0 / 2.0);
 }

@@ -191,6 +191,7 @@ fn cargo_target_exists(command: &str) -> bool {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn every_documented_command_works() {
     let mut all: BTreeSet<(String, String)> = BTreeSet::new();
     for (path, text) in pages_in(Path::new(ROOT)) {

@@ -113,6 +113,7 @@ fn wrong_arguments_are_254_and_help_is_0() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_output_is_the_same_on_any_number_of_threads() {
     for detail in ["-v", "-q", "--format json"] {
         let run = format!("run smoke classics --seeds {} {detail}", seeds(2, 4));

@@ -92,6 +92,7 @@ fn a_stopped_comparison_calls_nothing_safe() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_time_limit_of_one_strategy_does_not_end_detection() {
     let limits = "--starts 1 --for 1ms --runs 1 --twin-runs 1";
     TempProject::new().run(&format!("detection --defect reentry-double-count {limits}")).expect(0, &[]);

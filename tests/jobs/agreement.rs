@@ -39,6 +39,7 @@ fn assert_commands_agree(preset: &str, margin: f64) {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_three_commands_agree_on_redisson() {
     assert_commands_agree("redisson-rlock", 20.0);
 }

@@ -56,6 +56,7 @@ fn fails(project: &TempProject, run: u64, format: &str) -> bool {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_guard_fails_exactly_if_arithmetic_says_that_a_margin_has_shrunk() {
     let pairs = env_number("GUARD_PAIRS").unwrap_or(if is_long() { 200 } else { 4 });
     let (mut random, mut wrong) = (StdRng::seed_from_u64(1), Vec::new());

@@ -7,6 +7,7 @@ mod drawn_pairs;
 mod guard;
 mod one_job;
 mod suites;
+mod wording;
 mod workflow;
 
 use crate::support::{CommandOutput, TempProject};

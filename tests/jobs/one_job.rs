@@ -1,26 +1,15 @@
 //! The job reaches every stage of its answer, and a caller gets only the stages that it asks for.
 
 use super::event;
-use crate::support::{CATALOGUE, INDEX, TempProject};
+use crate::support::job::{job, margin, row, what_if};
+use crate::support::{CATALOGUE, TempProject};
 use fencepost::StopFlag;
-use fencepost_job::{JobRow, JobScenario, MixedFaults, Request, Tolerated, WhatIf, named_variants};
+use fencepost_job::{JobRow, JobScenario, MixedFaults};
 use fencepost_model::Span;
 use fencepost_scenario::Job;
-use fencepost_sim::Runtime;
-use fencepost_sweep::Harm;
-
-fn row(lock: &str, lease: u64, work: u64) -> JobRow {
-    let job =
-        Job { lease: Some(Span::from_secs(lease)), work: Some(Span::from_secs(work)), ..Job::default() };
-    let locks = named_variants(&CATALOGUE, &INDEX, &[lock]).unwrap();
-    Request::of_locks(&CATALOGUE, &locks, job).unwrap().rows.remove(0)
-}
-
-fn what_if(stop: &StopFlag) -> WhatIf<'_> {
-    WhatIf { catalogue: &CATALOGUE, runtime: Runtime::best(), stop }
-}
 
 #[test]
+#[ignore = "needs the gate"]
 fn only_the_workload_that_was_run_gets_a_recommendation() {
     let run = |command: &str, workload: &str| {
         let project = TempProject::new();
@@ -48,7 +37,7 @@ fn only_the_workload_that_was_run_gets_a_recommendation() {
 fn mixed_faults_have_the_work_and_the_latency_of_the_job() {
     let stop = StopFlag::new();
     let mixed = |row: &JobRow| MixedFaults::of(what_if(&stop), row).unwrap();
-    let [short, long] = [2, 20].map(|work| row("coordinator-fenced", 30, work));
+    let [short, long] = ["2s", "20s"].map(|work| row("coordinator-fenced", job("30s", work)));
     let slow = JobRow { job: Job { latency: Some(Span::from_millis(200)), ..long.job }, ..long.clone() };
     let [short, long, slow] = [&short, &long, &slow].map(mixed);
     assert_eq!([long.lease, long.work], [15, 10].map(|it| Some(Span::from_secs(it))));
@@ -56,6 +45,7 @@ fn mixed_faults_have_the_work_and_the_latency_of_the_job() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn with_several_locks_the_table_comes_first_and_trials_wait_until_they_are_asked_for() {
     let (project, command) = (TempProject::new(), "compare coordinator optimistic --lease 2s");
     let short = project.run(command).expect(0, &["name one lock or add `-v`"]);
@@ -67,12 +57,11 @@ fn with_several_locks_the_table_comes_first_and_trials_wait_until_they_are_asked
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn shortened_work_has_the_margins_of_the_whole_work() {
-    let (row, stop, project) = (row("redisson", 15, 800), StopFlag::new(), TempProject::new());
+    let (row, project) = (row("redisson", job("15s", "800s")), TempProject::new());
     for scenario in [JobScenario::HolderPauses, JobScenario::ServersLost] {
-        let Tolerated::Margin(shortened) = what_if(&stop).tolerated(&row, scenario, Harm::Data) else {
-            panic!("{scenario:?} does no damage")
-        };
+        let shortened = margin(&row, scenario);
         let mut file: toml::Table =
             scenario.text(std::slice::from_ref(&row), &CATALOGUE.vocabulary()).parse().unwrap();
         let work = std::mem::replace(&mut file["workload"]["hold"]["max"], "800s".into());
@@ -87,11 +76,6 @@ fn shortened_work_has_the_margins_of_the_whole_work() {
 /// Redis forgets the lock in a restart. That does no damage if the server stays down until the work is done.
 #[test]
 fn work_within_its_lease_is_never_shortened() {
-    let tolerated = what_if(&StopFlag::new()).tolerated(
-        &row("redis", 3_600, 3_000),
-        JobScenario::ServerCrashes,
-        Harm::Data,
-    );
-    let Tolerated::Margin(margin) = tolerated else { panic!("{tolerated:?}") };
+    let margin = margin(&row("redis", job("1h", "50m")), JobScenario::ServerCrashes);
     assert!(margin.breaks >= Some(Span::from_secs(2_900).0), "{margin:?}");
 }

@@ -63,6 +63,7 @@ fn the_workflow_fits_what_the_repository_has() {
 
 /// Each block of text is a part of what the command before it prints. A block of YAML or TOML names its file in its first line.
 #[test]
+#[ignore = "needs the gate"]
 fn the_tutorial_shows_what_its_commands_print() {
     let (project, mut printed) = (TempProject::new(), String::new());
     let tutorial = std::fs::read_to_string(format!("{ROOT}/docs/tutorial.md")).unwrap();

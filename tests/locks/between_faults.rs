@@ -89,6 +89,7 @@ impl Lock for RenewingLock {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn compare_finds_each_bug_and_nothing_else() {
     for (bug, expected) in [
         (Bug::None, None),

@@ -70,6 +70,7 @@ fn guard(mut find_breaks: impl FnMut(&Release) -> Vec<Break>) {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn released_files_and_json_fields_still_work() {
     guard(|release| checks::breaks(release, false));
 }
@@ -83,6 +84,7 @@ fn released_commands_that_start_programs_still_work() {
 /// The parser rejects a wrong command, flag or value before it reaches `--help`. So nothing has to run, and
 /// a hidden alias passes.
 #[test]
+#[ignore = "needs the gate"]
 fn released_commands_and_flags_are_accepted() {
     let mut seen = BTreeSet::new();
     guard(|release| {
@@ -94,6 +96,7 @@ fn released_commands_and_flags_are_accepted() {
 
 /// A term that today's index does not list is looked up, because it may be a hidden alias.
 #[test]
+#[ignore = "needs the gate"]
 fn released_terms_are_explained() {
     let index = TempProject::new().run("explain").expect(0, &[]);
     let listed: Vec<&str> = index.lines().filter(|line| line.starts_with("  ")).collect();
@@ -130,6 +133,7 @@ fn removed_commands_flags_and_values_are_noticed() {
 /// Each scenario that a release shipped is loaded as a user's own file. The filter selects no variant, so a
 /// file that loads gives exit code 4.
 #[test]
+#[ignore = "needs the gate"]
 fn released_scenarios_load() {
     let mut seen = BTreeSet::new();
     guard(|release| {
@@ -165,6 +169,7 @@ fn a_scenario_that_does_not_load_is_noticed_among_others() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn released_lock_projects_compile() {
     guard(lock_project::breaks);
 }

@@ -372,6 +372,7 @@ proptest! {
     })]
 
     #[test]
+    #[ignore = "needs the gate"]
     fn every_output_counts_the_stored_runs(suite in suite()) {
         check(&suite);
     }

@@ -68,6 +68,7 @@ fn random_runs_have_one_result() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_search_is_held_to_what_the_file_requires() {
     let project = project();
     assert_result(&project, PAUSE, "", 0, "");

@@ -116,6 +116,7 @@ fn assert_steps_lead_to_the_violation(replayed: &Replayed, case: &str) {
 
 /// The planted bugs give most kinds of evidence. Each picture has the holdings that its caption names.
 #[test]
+#[ignore = "needs the gate"]
 fn every_kind_of_failure_shows_the_holdings_that_its_sentence_names() {
     let selection = Selection::resolve(&CATALOGUE, &INDEX, &RunRequest::of(&["zoo"])).unwrap();
     let mut headlines = BTreeSet::new();

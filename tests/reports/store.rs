@@ -50,6 +50,7 @@ fn assert_same_files(left: &Path, right: &Path) {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn merged_parts_equal_the_whole_sweep() {
     let project = TempProject::new();
     let whole = run_suite(&project, "--out whole --jobs 2");
@@ -199,6 +200,7 @@ fn another_format_is_refused_in_a_line() {
 /// requested number.
 #[cfg(unix)]
 #[test]
+#[ignore = "needs the gate"]
 fn a_killed_sweep_leaves_readable_results() {
     use std::os::unix::process::CommandExt;
     let project = TempProject::new();
@@ -259,6 +261,7 @@ fn a_full_disk_ends_the_sweep_and_leaves_it_unfinished() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_case_folder_replays_on_its_own() {
     let (project, elsewhere) = (TempProject::new(), TempProject::new());
     run_suite(&project, "--out stored");

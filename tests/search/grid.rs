@@ -167,6 +167,7 @@ fn the_search_keeps_the_sizes_and_the_number_of_the_faults() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_search_tries_the_ends_of_a_range_and_a_narrow_majority() {
     let crash = "at = '2s'\npower-cut = { who = 'server', restart-after = { min = '10ms', max = '1h' } }";
     let project = TempProject::new();
@@ -235,6 +236,7 @@ fn a_broken_promise_fails_a_question_too() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn locks_are_picked_with_a_list() {
     let project = TempProject::new();
     let picked = |list: &str| {
@@ -249,6 +251,7 @@ fn locks_are_picked_with_a_list() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_file_with_the_id_of_a_built_in_scenario_leaves_its_suite_whole() {
     let project = TempProject::new();
     project.write("scenarios/pause.toml", scenario(REDIS, LONG_PAUSE));
@@ -259,6 +262,7 @@ fn a_file_with_the_id_of_a_built_in_scenario_leaves_its_suite_whole() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn merged_parts_have_the_grid_of_the_whole() {
     let project = TempProject::new();
     let run = "run crash pause --grid --seeds 4 --lock redis,redlock";

@@ -136,6 +136,7 @@ fn a_cure_in_the_workload_fixes_a_regression() {
 
 /// The lock `mine` releases the keys of others if `MINE=worse`, and its data sheet does not tell.
 #[test]
+#[ignore = "needs the gate"]
 fn new_code_fixes_a_regression_of_a_users_lock() {
     let project = TempProject::with_planted_locks("sleep.toml", crate::reports::ci::SCENARIO);
     let run = |version: &str, args: &str| CommandOutput::of(project.command(args).env("MINE", version));
@@ -161,6 +162,7 @@ fn new_code_fixes_a_regression_of_a_users_lock() {
 
 /// The lock `panics` derives from no lock that ships, so shrinking cannot try a correct one.
 #[test]
+#[ignore = "needs the gate"]
 fn new_code_fixes_a_regression_of_a_lock_without_a_model() {
     let project = crate::locks::crashing_locks::project_with(&["panics"]);
     let shrinks = |seed: &u64| project.run(&format!("shrink planted.toml@{seed} --out small.toml")).code == 0;

@@ -85,6 +85,7 @@ pub fn service(checks_owner: bool) -> Service {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn verify_passes_it_and_finds_its_planted_bug() {
     fencepost::verify("mine", service(true).with_tokens()).effort(0.02).assert_held();
     assert!(blame(service(false).with_tokens(), 0.2).contains("exclusive-belief"));

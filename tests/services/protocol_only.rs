@@ -131,6 +131,7 @@ impl Lock for LeaseClient {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn verify_passes_the_protocol_with_and_without_reports() {
     for reports in [false, true] {
         let result = fencepost::verify("mine", lease(Twist { reports, ..SOUND })).effort(0.03).run().unwrap();

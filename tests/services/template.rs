@@ -28,6 +28,7 @@ pub fn system() -> Service {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn it_passes_its_own_test() {
     let effort = if crate::support::is_long() { 0.1 } else { 0.05 };
     let result = fencepost::verify("mine", system()).effort(effort).run().unwrap();
@@ -41,6 +42,7 @@ fn it_passes_its_own_test() {
 
 /// A server with an empty disk votes at once, and for old tokens.
 #[test]
+#[ignore = "needs the gate"]
 fn it_is_blamed_for_an_empty_disk_only_if_it_says_that_it_tolerates_one() {
     let answer = super::blame(system().tolerating_wipe(), 0.2);
     assert!(answer.contains("lost all its files"), "{answer}");

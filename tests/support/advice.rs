@@ -2,11 +2,11 @@
 
 use super::CATALOGUE;
 use fencepost::advise::{
-    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, PlaceSample, advise,
-    headroom_losses,
+    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, PlaceSample, headroom_losses,
 };
 use fencepost::scenario::{Advice, parse_advice};
 use fencepost::{StopFlag, report};
+use fencepost_job::advise::{advise, advise_about};
 use fencepost_model::Hazard;
 use fencepost_sim::Runtime;
 
@@ -25,6 +25,11 @@ holds       = { max = "4s" }
 pub const THOROUGH: AdviseOptions =
     AdviseOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
 
+pub fn parsed(source: &str) -> Advice {
+    let file = parse_advice("lock.toml", source, &CATALOGUE.vocabulary(), &|_| Err("no logs".into()));
+    file.unwrap_or_else(|diagnostics| panic!("{diagnostics}"))
+}
+
 /// An advice file with the result and the report of `advise`.
 pub struct Advised {
     pub file: Advice,
@@ -36,14 +41,19 @@ impl Advised {
     /// Runs `advise` on the advice file with this text, and checks that its computed tolerances match the
     /// simulated ones.
     pub fn of(file: &str) -> Advised {
-        let advised = Advised::with(file, THOROUGH, &StopFlag::new());
-        assert_eq!(
-            advised.result.disagreements().count(),
-            0,
-            "{}",
-            report::advice::derivation(&advised.result)
-        );
-        advised
+        Advised::with(file, THOROUGH, &StopFlag::new()).with_formulas_checked()
+    }
+
+    /// Like `of`, for these hazards alone.
+    pub fn about(hazards: &[Hazard], source: &str) -> Advised {
+        let search =
+            |file: &Advice| advise_about(&CATALOGUE, file, hazards, THOROUGH, &StopFlag::new()).unwrap();
+        Advised::by(source, search).with_formulas_checked()
+    }
+
+    fn with_formulas_checked(self) -> Advised {
+        assert_eq!(self.result.disagreements().count(), 0, "{}", report::advice::derivation(&self.result));
+        self
     }
 
     /// Like `of`, for a lock in the [`ORDINARY`] environment.
@@ -51,10 +61,17 @@ impl Advised {
         Advised::of(&format!("{lock}\n{ORDINARY}"))
     }
 
+    pub fn ordinary_about(hazards: &[Hazard], lock: &str) -> Advised {
+        Advised::about(hazards, &format!("{lock}\n{ORDINARY}"))
+    }
+
     pub fn with(source: &str, options: AdviseOptions, stop: &StopFlag) -> Advised {
-        let file = parse_advice("lock.toml", source, &CATALOGUE.vocabulary(), &|_| Err("no logs".into()));
-        let file = file.unwrap_or_else(|diagnostics| panic!("{diagnostics}"));
-        let result = advise(&CATALOGUE, &file, options, stop, &mut |_| {}).unwrap();
+        Advised::by(source, |file| advise(&CATALOGUE, file, options, stop, &mut |_| {}).unwrap())
+    }
+
+    fn by(source: &str, search: impl FnOnce(&Advice) -> AdviceResult) -> Advised {
+        let file = parsed(source);
+        let result = search(&file);
         let text = report::advice::describe(&file, &result);
         // Cargo shows this output only if the test fails.
         println!("{source}\n{text}");

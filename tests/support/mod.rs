@@ -5,6 +5,7 @@ pub mod advice_files;
 mod cargo;
 mod echo;
 mod github;
+pub mod job;
 mod misbehaving;
 mod pair;
 mod project;

@@ -19,6 +19,7 @@ fn answer(name: &str) -> Answer {
 
 /// Each of these failures is so rare that plain runs take long to show it.
 #[test]
+#[ignore = "needs the gate"]
 fn the_search_finds_failures_that_need_exact_times() {
     assert_eq!(
         answer("work-ends-before-renewal").worst,
@@ -43,6 +44,7 @@ fn the_search_finds_failures_that_need_exact_times() {
 
 /// `margin` has lost an update with a pause of 936 ms.
 #[test]
+#[ignore = "needs the gate"]
 fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
     let answer = answer("failover-grants-twice");
     assert!(matches!(answer.margin(Harm::Data).unwrap().safe, Some(Safe::UpTo(0.8..0.936))), "{answer:?}");
@@ -79,18 +81,21 @@ fn assert_commands_agree(setting: &Setting, harm: Harm, seconds: f64) {
 
 /// A cut of 1 ms gives two holders if rivals then outbid the renewal. None of 2,000 plain runs shows that.
 #[test]
+#[ignore = "needs the gate"]
 fn margin_finds_the_rare_failure_that_the_grid_finds() {
     assert_commands_agree(&saved("outbid-renewal"), Harm::Exclusion, 0.01);
 }
 
 /// The grid loses an update if etcd's leader is without power for 14 s.
 #[test]
+#[ignore = "needs the gate"]
 fn advise_limits_a_failover_if_the_client_waits_for_the_dead_server() {
     assert_commands_agree(&saved("client-waits-for-dead-leader"), Harm::Data, 14.0);
 }
 
 /// Each new leader starts the lease again. A longer partition would let it run out.
 #[test]
+#[ignore = "needs the gate"]
 fn partitions_that_end_just_before_the_lease_keep_a_dead_lock_alive() {
     assert_eq!(answer("dead-lock-kept-alive").worst, Some(Harm::Progress));
 }
@@ -149,6 +154,7 @@ fn a_crowd_does_not_outbid_the_renewals_of_quorum() {
 
 /// A plain lock reuses the runs of its fenced twin.
 #[test]
+#[ignore = "needs the gate"]
 fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
     for column in [Column::Pause, Column::Partition] {
         let plain = Setting {

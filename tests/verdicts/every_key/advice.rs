@@ -107,11 +107,13 @@ fn check(base: &Table) {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn every_key_of_a_safe_lock_has_an_effect_or_is_named() {
     check(&SAFE.parse().unwrap());
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn every_key_of_an_unsafe_lock_has_an_effect_or_is_named() {
     check(&UNSAFE.iter().fold(SAFE.parse().unwrap(), |file, (path, text)| with(&file, path, text)));
 }

@@ -195,6 +195,7 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn every_key_of_a_scenario_has_an_effect_or_is_named() {
     let (base, mut silent, mut count): (Table, _, _) = (BASE.parse().unwrap(), Vec::new(), 0);
     for table in keys::tables() {

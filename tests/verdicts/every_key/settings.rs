@@ -260,11 +260,13 @@ fn check_all(is_preset: bool, is_tried: fn(&Subject, &Given, &SettingSpec) -> bo
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn every_setting_of_every_lock_has_an_effect_or_is_named() {
     check_all(false, concerns);
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn every_option_of_every_preset_has_an_effect_or_is_named() {
     check_all(true, concerns);
 }

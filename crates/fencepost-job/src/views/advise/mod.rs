@@ -127,7 +127,22 @@ pub fn advise(
     advise_on(Study::begin(catalogue, advice, options, stop)?, advice, &|_| true, on_progress)
 }
 
-/// Like [`advise`], for the wanted hazards alone.
+/// Like [`advise`], for these hazards alone. The result says nothing about the others, and so nothing about the whole lock.
+pub fn advise_about(
+    catalogue: &Catalogue,
+    advice: &Advice,
+    hazards: &[Hazard],
+    options: AdviseOptions,
+    stop: &StopFlag,
+) -> Result<AdviceResult, ReplayError> {
+    advise_on(
+        Study::begin(catalogue, advice, options, stop)?,
+        advice,
+        &|it| hazards.contains(&it),
+        &mut |_| {},
+    )
+}
+
 pub(crate) fn advise_on(
     study: Study<'_>,
     advice: &Advice,

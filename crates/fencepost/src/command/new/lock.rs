@@ -215,11 +215,13 @@ mod tests {
     use crate::compare;
 
     #[test]
+    #[ignore = "needs the gate"]
     fn the_lock_of_the_template_is_as_safe_as_the_one_that_ships() {
         compare("mine", template::system()).seeds(0..5).assert_no_worse();
     }
 
     #[test]
+    #[ignore = "needs the gate"]
     fn the_lock_of_the_template_passes_its_own_test() {
         // A long sweep runs the project itself, with its full effort.
         crate::verify("mine", template::system()).setting("ttl", "2s").effort(0.025).assert_held();

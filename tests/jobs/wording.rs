@@ -1,0 +1,97 @@
+//! The sentences of `compare`, from answers that are stored in `answers`. A test of the gate keeps those current.
+
+use crate::support::{CATALOGUE, ROOT, TempProject};
+use fencepost::ScenarioIndex;
+use fencepost_report::page::{DataSheets, LoadedRun, short_answer};
+use fencepost_sweep::store::StoredSweep;
+use flate2::{Compression, read::GzDecoder, write::GzEncoder};
+use std::fs::File;
+use std::path::{Path, PathBuf};
+
+const COMMANDS: [(&str, &str); 2] =
+    [("redis", "compare redis --lease 6s --work 1s"), ("two-locks", "compare PostgreSQL Redisson")];
+/// The files of a stored run from which its answer is worded.
+const FILES: [&str; 4] = ["run.json", "runs.jsonl", "search.json", "answer.json"];
+
+fn archive(name: &str) -> PathBuf {
+    Path::new(ROOT).join(format!("tests/jobs/answers/{name}.tar.gz"))
+}
+
+/// The answer as the terminal shows it, without colours.
+fn worded(folder: &Path) -> String {
+    let loaded = LoadedRun::of(&StoredSweep::open(folder).unwrap()).unwrap();
+    let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
+    anstream::adapter::strip_str(&short_answer(&loaded, &sheets, 100)).to_string()
+}
+
+fn stored(name: &str) -> String {
+    let project = TempProject::new();
+    tar::Archive::new(GzDecoder::new(File::open(archive(name)).unwrap())).unpack(&project.folder).unwrap();
+    worded(project.folder.path())
+}
+
+#[track_caller]
+fn assert_says(text: &str, parts: &[&str]) {
+    let in_one_line = Vec::from_iter(text.split_whitespace()).join(" ");
+    for part in parts {
+        assert!(in_one_line.contains(part), "`{part}` is not in:\n{text}");
+    }
+}
+
+/// The margin of a pause is the lease minus the work and a few slow messages, rounded down.
+#[test]
+fn one_lock_gets_its_margins_and_the_settings_that_widen_them() {
+    assert_says(
+        &stored("redis"),
+        &[
+            "lease 6 s, no renewal, work up to 1 s",
+            "redis restart < 1 s safe cut > 780 ms jump > 4.9 s pause > 4.9 s",
+            "redis-fenced restart < 1 s safe safe safe safe",
+            "refused holders redis-fenced: any crash",
+            "--write-timeout 1s → 4s gives cut > 3.1 s",
+            "ttl 6s → 12s gives jump > 10 s and pause > 10 s",
+            "persistence none → aof-always gives no damage",
+        ],
+    );
+}
+
+#[test]
+fn two_locks_get_their_fixes_and_outages() {
+    assert_says(
+        &stored("two-locks"),
+        &[
+            "+ version check",
+            "2 h 11 min",
+            "tcp_keepalives_idle 2h → 30s",
+            "idempotency key",
+            "Keep pg-advisory-lock, and write in the lock's own transaction",
+            "renamed lock: stop all old clients",
+        ],
+    );
+}
+
+/// `SNAPSHOTS=overwrite` stores them again.
+#[test]
+#[ignore = "needs the gate"]
+fn the_stored_answers_are_current_and_fit_one_screen() {
+    for (name, command) in COMMANDS {
+        let project = TempProject::new();
+        let printed = project.run(&format!("{command} --out job")).expect(0, &[]);
+        if std::env::var("SNAPSHOTS").is_ok_and(|it| it == "overwrite") {
+            store(&project.path("job"), name);
+        }
+        let stored = stored(name);
+        assert!(printed.starts_with(&stored), "the stored answer is\n{stored}\nbut today's is\n{printed}");
+        let lines = Vec::from_iter(printed.lines());
+        assert!(lines.len() <= 48 && lines.iter().all(|line| line.chars().count() <= 100), "{printed}");
+        project.run("compare job/lock.toml").expect(0, &["Passed"]);
+    }
+}
+
+fn store(folder: &Path, name: &str) {
+    let mut packed =
+        tar::Builder::new(GzEncoder::new(File::create(archive(name)).unwrap(), Compression::best()));
+    packed.mode(tar::HeaderMode::Deterministic);
+    FILES.iter().for_each(|file| packed.append_path_with_name(folder.join(file), file).unwrap());
+    packed.into_inner().unwrap().finish().unwrap();
+}
