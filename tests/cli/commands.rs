@@ -13,7 +13,7 @@ const PARSE_ONLY: &[(&str, &str)] = &[
     ("compare redis redlock quorum raft --lease 30s --work 20s", "tests/search/grid.rs runs the guide"),
     ("compare lock.toml", "tests/jobs/guard.rs"),
     ("verify redlock", "tests/search/grid.rs runs the guide"),
-    ("run mine --accept", "tests/reports/ci.rs, where there is a file to update"),
+    ("run mine --grid --accept", "tests/jobs/suites.rs, where there is a file to update"),
     ("report --decision", "tests/search/grid.rs, where there is a run"),
     ("new workflow job", "tests/jobs/workflow.rs"),
     ("merge s3://bucket/sweep --out whole", "crates/fencepost-copy copies from a real S3 server"),

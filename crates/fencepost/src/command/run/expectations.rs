@@ -1,7 +1,8 @@
 //! Updates the expectations in scenario files with the results of a run.
 //!
 //! Violations inside the claims are never accepted, and other violations of safety only with
-//! `--accept-weaker`. Expected violations that never occurred are removed.
+//! `--accept-weaker`. Expected violations that never occurred are removed, and so is allowed damage that the
+//! search has ruled out.
 
 use crate::output::print_stderr;
 use crate::output_file::save;
@@ -73,8 +74,24 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
             Some(NewExpectation::MayBreak)
         }
         PropertyResult::Broke => Some(NewExpectation::Broken),
+        PropertyResult::Held
+            if is_safety(name) && row.head.expect.may_break.contains(name) && !is_found() =>
+        {
+            if row.search.is_none() {
+                print_stderr(&format!(
+                    "note: {case} may still break {name}: add `--grid` to rule that out\n"
+                ));
+            }
+            is_thorough(row).then_some(NewExpectation::Held)
+        }
         _ => None,
     }
+}
+
+/// Whether all the scenario's seeds were run, and the search vouches for what it did not find.
+fn is_thorough(row: &StoredRow) -> bool {
+    let has_all_seeds = !row.partial && row.missing == 0 && row.head.seeds.cover(row.of.seeds);
+    has_all_seeds && row.search.as_ref().is_some_and(|search| search.unclear.is_none())
 }
 
 /// Writes changes into a scenario file. Fails if the file has changed since it was run.
