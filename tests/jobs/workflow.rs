@@ -46,6 +46,28 @@ fn a_pull_request_that_narrows_a_margin_is_red_and_any_other_is_green() {
 }
 
 #[test]
+#[ignore = "needs shell, git"]
+fn the_workflow_notices_a_job_file_that_is_added_broken_or_removed() {
+    let (project, job) = (TempProject::new(), "lock = 'coordinator'\njob = { lease = '3s', work = '1s' }\n");
+    git(&project, "init --quiet");
+    project.write(JOB, format!("{job}floor.data.pause = '1s'"));
+    project.run(&format!("new workflow --binary {}", release(&project))).expect(0, &[WORKFLOW]);
+    let main = commit_to_main(&project);
+    let pull_request = |change: &dyn Fn()| {
+        git(&project, &format!("reset --quiet --hard {main}"));
+        change();
+        commit(&project);
+        run_workflow_on(GitHubEvent::PullRequest { base: "main" }, project.folder.path(), WORKFLOW).0
+    };
+    let added = "a/b/c/d/my service/lock.toml";
+    pull_request(&|| project.write(added, format!("{job}floor.data.pause = '5s'")))
+        .expect(1, &[&format!("::error file={added},")]);
+    pull_request(&|| project.write(JOB, format!("{job}[floor"))).expect(254, &["::error file=lock.toml,"]);
+    pull_request(&|| std::fs::remove_file(project.path(JOB)).unwrap())
+        .expect(0, &["::warning::This change removes lock.toml"]);
+}
+
+#[test]
 fn the_workflow_fits_what_the_repository_has() {
     for (file, text, kind) in [
         ("billing/export.toml", "lock = 'redis'\njob.work = '1s'", "job"),

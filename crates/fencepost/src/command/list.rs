@@ -1,6 +1,6 @@
-//! `fencepost list`: lists scenarios, locks, presets, properties, workloads or stored runs.
+//! `fencepost list`: lists scenarios, locks, presets, properties, workloads, stored runs or job files.
 
-use super::index;
+use super::{index, job_files};
 use clap::{Args, ValueEnum};
 use fencepost_model::property_name;
 use fencepost_report::stored;
@@ -27,6 +27,8 @@ pub(crate) enum Kind {
     Workloads,
     /// Stored runs
     Runs,
+    /// The job files below this folder, one path in each line
+    Jobs,
 }
 
 const CLASSICS: &str = "classics";
@@ -52,6 +54,11 @@ pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Result<String, Ref
         Kind::Properties => Ok(table(property_name::PROPERTIES.iter().copied())),
         Kind::Workloads => Ok(table(catalogue.workloads().map(|work| (work.name, work.about)))),
         Kind::Runs => runs(),
+        Kind::Jobs => {
+            let files = job_files::find();
+            job_files::check_names(&files)?;
+            Ok(files.iter().map(|path| format!("{path}\n")).collect())
+        }
     }
 }
 

@@ -9,6 +9,7 @@ mod completions;
 pub(crate) mod detection;
 mod explain;
 pub(crate) mod explore;
+mod job_files;
 mod list;
 #[cfg(feature = "full")]
 mod man;

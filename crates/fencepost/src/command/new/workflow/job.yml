@@ -29,17 +29,16 @@ jobs:
           fi
           change=$(git rev-parse HEAD)
           git checkout --quiet --detach "$base"
-          set -- {{files}}
-          for job in "$@"; do
+          mkdir -p fencepost-baseline
+          fencepost list jobs > fencepost-baseline/jobs.txt 2> /dev/null || true
+          while IFS= read -r job; do
             before="fencepost-baseline/${job%.toml}"
-            if ! test -f "$job"; then
-              echo "::notice::$job is new, so only its floors are checked."
             # Exit codes up to 3 are results. A baseline that cannot run must not block the change that repairs it.
-            elif ! { fencepost compare "$job" --out "$before" > /dev/null 2>&1 || test $? -le 3; }; then
+            if ! { fencepost compare "$job" --out "$before" < /dev/null > /dev/null 2>&1 || test $? -le 3; }; then
               rm -rf "$before"
               echo "::warning::The earlier $job cannot be run, so only its floors are checked."
             fi
-          done
+          done < fencepost-baseline/jobs.txt
           git checkout --quiet --force --detach "$change"
       - name: Check the margins
         run: |
@@ -47,11 +46,22 @@ jobs:
             name=${1%.toml}
             if test -d "fencepost-baseline/$name"; then set -- "$1" --against "fencepost-baseline/$name"; fi
             mkdir -p "$(dirname "fencepost-run/$name")"
-            fencepost compare "$@" --format github --junit "fencepost-run/$name.xml" --out "fencepost-run/$name"
+            fencepost compare "$@" --format github --junit "fencepost-run/$name.xml" --out "fencepost-run/$name" < /dev/null
           }
+          mkdir -p fencepost-run fencepost-baseline
+          touch fencepost-baseline/jobs.txt
+          fencepost list jobs > fencepost-run/jobs.txt
+          # The earlier files count too, because one that this change has broken is no longer recognised.
+          sort -u -o fencepost-run/jobs.txt fencepost-run/jobs.txt fencepost-baseline/jobs.txt
+          test -s fencepost-run/jobs.txt || echo "::warning::There is no job file, so no lock is guarded."
           status=0
-          set -- {{files}}
-          for job in "$@"; do check "$job" || status=$?; done
+          while IFS= read -r job; do
+            if test -f "$job"; then
+              check "$job" || status=$?
+            else
+              echo "::warning::This change removes $job, so it no longer guards its lock."
+            fi
+          done < fencepost-run/jobs.txt
           exit "$status"
       - uses: actions/upload-artifact@v7
         if: always()

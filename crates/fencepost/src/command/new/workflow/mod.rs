@@ -82,7 +82,7 @@ pub(super) fn new(
 fn fitting_kind() -> &'static str {
     if fencepost_checkout::is_lock_project() {
         "lock"
-    } else if !job_files::find().is_empty() {
+    } else if !crate::command::job_files::find().is_empty() {
         "job"
     } else if !Path::new(advice::FILE).exists() && scenario_suite::has_scenarios().is_ok_and(|has| has) {
         "scenarios"
