@@ -6,6 +6,7 @@ mod cures;
 mod drawn_pairs;
 mod guard;
 mod one_job;
+mod overrides;
 mod suites;
 mod wording;
 mod workflow;

@@ -56,7 +56,9 @@ impl Request {
     }
 
     pub fn of_file(catalogue: &Catalogue, guard: Guard) -> Result<Request, Refused> {
-        let (rows, notes) = (guard.job.rows(catalogue)?, guard.job.notes.clone());
+        let (rows, mut notes) = (guard.job.rows(catalogue)?, guard.job.notes.clone());
+        // A guard reports these places itself.
+        notes.extend(guard.job.unchecked.iter().filter(|_| !guard.judges()).map(|it| it.sentence()));
         Ok(Request::new(catalogue, rows, notes, Source::File(Box::new(guard))))
     }
 

@@ -115,7 +115,7 @@ pub const SCENARIO_FORMAT: u32 = 6;
 #[doc(hidden)]
 pub const STRICT_FORMAT: u32 = 3;
 /// The newest value of the key `format` in an advice file.
-pub const ADVICE_FORMAT: u32 = 2;
+pub const ADVICE_FORMAT: u32 = 3;
 
 /// The locks, workloads, presets and properties that a scenario file may name.
 #[derive(Clone, Default)]

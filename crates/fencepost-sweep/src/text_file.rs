@@ -32,6 +32,7 @@ impl TextFile {
     pub const TRY: TextFile = TextFile::toml("a try file");
     pub const SYSTEM: TextFile = TextFile::toml("a system file");
     pub const CONFIG: TextFile = TextFile::toml("a configuration file");
+    pub const APPLICATION: TextFile = TextFile { noun: "a file of an application", max_bytes: 1 << 24 };
     pub const PLAN: TextFile = TextFile { noun: "a plan", max_bytes: 1 << 28 };
     pub const RESULTS: TextFile = TextFile { noun: "a file of results", max_bytes: 1 << 28 };
     pub const LOG: TextFile = TextFile { noun: "a log", max_bytes: 1 << 30 };

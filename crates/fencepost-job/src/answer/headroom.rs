@@ -51,7 +51,8 @@ impl JobAnswer {
     ) -> Result<Vec<Option<AdviceResult>>, ReplayError> {
         let named = job.rows.iter().zip(&mut self.rows).filter(|(row, _)| row.cure_of.is_none());
         let mut all = Vec::new();
-        for ((row, answer), lock) in named.zip(&file.file.locks) {
+        for ((row, answer), lock) in named.zip(file.placed_locks()) {
+            let lock = lock.lock();
             let search = HeadroomSearch { job, row, advice: &lock.advice };
             let advised = search.advised()?;
             let hazards = Hazard::ALL.iter().filter(|_| !job.what_if.stop.is_raised());

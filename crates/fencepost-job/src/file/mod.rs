@@ -2,14 +2,22 @@
 //!
 //! | file | contents |
 //! | --- | --- |
-//! | `references.rs` | `{ from = FILE, key = KEY }` in the place of a value |
-//! | `config/` | one value of a YAML, TOML, JSON, properties or `.env` file |
+//! | `reference.rs`, `references.rs` | `{ from = FILE, key = KEY }` in the place of a value |
+//! | `config/` | the values of one key in YAML, TOML, JSON, properties and `.env` files |
+//! | `source/` | one value in source code |
+//! | `typed_value.rs` | such a value as a time, a word or a number |
+//! | `overrides.rs` | the job with the values of a second place |
 //! | `keys.rs` | the keys of a TOML text, with their places |
 
 #[cfg(feature = "full")]
 mod config;
 pub mod keys;
-pub(crate) mod references;
+pub(crate) mod overrides;
+pub(crate) mod reference;
+mod references;
+#[cfg(feature = "full")]
+mod source;
+mod typed_value;
 
 use crate::margins::hazard::{HazardFacts, stated_amount};
 use crate::rows::JobRow;
@@ -21,7 +29,9 @@ use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::store::SettingChange;
 use fencepost_sweep::{Catalogue, Refused, TextFile};
 use flate2::bufread::MultiGzDecoder;
-use references::Place;
+use overrides::{Override, PlacedLock};
+use reference::Place;
+use references::{References, Resolved, UncheckedPlace};
 use std::collections::BTreeMap;
 use std::fs::File;
 use std::io::{self, BufRead, BufReader, Read};
@@ -42,6 +52,10 @@ pub struct LoadedJob {
     pub(crate) text: String,
     /// The place of each such value, by its keys in the job file.
     pub(crate) origins: BTreeMap<Vec<String>, Place>,
+    /// The reference to each such value, in one spelling.
+    pub(crate) references: BTreeMap<Vec<String>, String>,
+    overrides: Vec<Override>,
+    pub(crate) unchecked: Vec<UncheckedPlace>,
 }
 
 pub fn is_job(path: &Path) -> bool {
@@ -60,15 +74,30 @@ impl LoadedJob {
     }
 
     pub fn of_text(catalogue: &Catalogue, path: &Path, text: &str) -> Result<LoadedJob, Refused> {
+        let references = References::read(path, text, &catalogue.vocabulary())?;
+        let mut job = LoadedJob::of_resolved(catalogue, path, text, &references, None)?;
+        job.add_overrides(catalogue, text, &references);
+        Ok(job)
+    }
+
+    /// The job with the values of the place that has this label, or else of the named places.
+    fn of_resolved(
+        catalogue: &Catalogue,
+        path: &Path,
+        text: &str,
+        references: &References,
+        label: Option<&str>,
+    ) -> Result<LoadedJob, Refused> {
         let vocabulary = catalogue.vocabulary();
-        let resolved = references::resolve(path, text, &vocabulary)?;
+        let resolved = references.resolve(text, label);
         let log = |name: &str| {
             let log = TextFile::LOG.read_through(&path.with_file_name("").join(name), unpacked);
             log.map(String::into_bytes).map_err(|error| error.to_string())
         };
         let mut file = parse_job(&path.display().to_string(), &resolved.text, &vocabulary, &log)
             .map_err(|errors| errors.moved_to(text, |error| resolved.relocate(error)))?;
-        let references::Resolved { text, origins, mut notes, .. } = resolved;
+        let Resolved { text, origins, .. } = resolved;
+        let mut notes = references.notes();
         let mut locks = Vec::from_iter(file.locks.iter().map(|it| it.advice.variant.clone()));
         let job = file.job;
         let not_taken = apply_job(&job, &mut locks, &vocabulary);
@@ -84,11 +113,27 @@ impl LoadedJob {
             notes.extend(side_effects(&job, &advice.variant, &lock));
             advice.variant = lock;
         }
-        Ok(LoadedJob { path: path.to_owned(), file, notes, text, origins })
+        Ok(LoadedJob {
+            path: path.to_owned(),
+            file,
+            notes,
+            text,
+            origins,
+            references: references.spellings(),
+            overrides: Vec::new(),
+            unchecked: Vec::new(),
+        })
     }
 
-    /// One row for each lock.
+    /// One row for each lock, and a further one for each place that overrides its values.
     pub fn rows(&self, catalogue: &Catalogue) -> Result<Vec<JobRow>, Refused> {
+        self.placed_locks()
+            .into_iter()
+            .map(|PlacedLock { job, index, .. }| job.row(catalogue, index))
+            .collect()
+    }
+
+    fn row(&self, catalogue: &Catalogue, index: usize) -> Result<JobRow, Refused> {
         let Job { work, latency, servers, .. } = self.file.job;
         if let Some(time) = work.into_iter().chain(latency).find(|time| !JOB_TIMES.contains(time)) {
             let message =
@@ -98,18 +143,15 @@ impl LoadedJob {
                 format!("`compare` takes {} to {}", JOB_TIMES.start(), JOB_TIMES.end()),
             ));
         }
-        let row = |JobLock { advice, margins, .. }: &JobLock| {
-            let implied = advice.implied.clone();
-            let lock = implied.and_then(|(option, value)| {
-                advice.variant.with_option(option, value, &catalogue.vocabulary())
-            });
-            let lock = lock.filter(|_| servers.is_none()).unwrap_or_else(|| advice.variant.clone());
-            let most = lock.lease().unwrap_or_default().saturating_mul(MOST_LEASES).max(LONG_FAULT);
-            let sizes = margins.iter().filter_map(|it| it.least).chain(self.measured().into_values());
-            let job = Job { largest_fault: sizes.max().map(|size| size.min(most)), ..advice.job };
-            JobRow { job, lock, cure_of: None }
-        };
-        Ok(self.file.locks.iter().map(row).collect())
+        let JobLock { advice, margins, .. } = &self.file.locks[index];
+        let implied = advice.implied.clone();
+        let lock = implied
+            .and_then(|(option, value)| advice.variant.with_option(option, value, &catalogue.vocabulary()));
+        let lock = lock.filter(|_| servers.is_none()).unwrap_or_else(|| advice.variant.clone());
+        let most = lock.lease().unwrap_or_default().saturating_mul(MOST_LEASES).max(LONG_FAULT);
+        let sizes = margins.iter().filter_map(|it| it.least).chain(self.measured().into_values());
+        let job = Job { largest_fault: sizes.max().map(|size| size.min(most)), ..advice.job };
+        Ok(JobRow { job, lock, cure_of: None })
     }
 
     /// The largest faults under `[environment]`.

@@ -1,55 +1,47 @@
 //! Replaces each `{ from = FILE, key = KEY }` in a job file by the application's own value.
 
 use super::keys::{Entry, entries};
-use fencepost_model::{SettingKind, Span};
+use super::reference::{OtherPlace, Place, Problem, Reading, Reference};
+use super::typed_value::{kind_of, typed};
 use fencepost_scenario::{Diagnostic, Diagnostics, Vocabulary};
 use fencepost_sweep::Refused;
-use serde::{Deserialize, Serialize};
-use std::collections::BTreeMap;
+use serde::Deserialize;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::Path;
-use toml_edit::Value;
+use toml_edit::{InlineTable, Value};
 
 const EXAMPLE: &str = "write `{ from = \"application.yml\", key = \"lock.lease\" }` as the value";
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Reference {
-    from: String,
-    pub key: String,
-    /// The unit of a bare number.
-    unit: Option<String>,
-    /// The 1-based number of a document in a YAML file.
-    #[cfg_attr(not(feature = "full"), expect(dead_code, reason = "this build reads no YAML"))]
-    pub document: Option<usize>,
+/// The references of a job file with their values, from the end of the file to its start.
+pub(super) struct References(Vec<ReadReference>);
+
+struct ReadReference {
+    keys: Vec<String>,
+    /// Its position in the job file.
+    span: Range<usize>,
+    /// Its own keys and values, whatever their order and layout.
+    spelling: String,
+    /// The key and the file, for a message.
+    source: String,
+    named: PlacedValue,
+    /// The different values of other places, by the labels of those.
+    overrides: BTreeMap<String, PlacedValue>,
+    unreadable: Vec<UncheckedPlace>,
+    note: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Place {
-    pub file: String,
-    pub line: usize,
-    /// The name of the key in that file.
-    pub key: String,
+struct PlacedValue {
+    value: Value,
+    place: Place,
 }
 
-/// The value of one key in the application's file.
-pub(super) struct Found {
-    pub text: String,
-    pub line: usize,
-    /// The placeholder whose default this is; `None` if the file has the value itself.
-    pub placeholder: Option<String>,
-}
-
-/// The reason why a value cannot be taken. It never quotes the application's file, which may hold secrets.
-pub(super) struct Problem {
+/// A place that may override a value of the job, and whose value cannot be checked.
+#[derive(Clone)]
+pub(crate) struct UncheckedPlace {
+    pub place: Place,
+    /// Words that follow the name of the key.
     pub why: String,
-    pub help: &'static str,
-}
-
-impl Problem {
-    pub fn new(why: impl Into<String>, help: &'static str) -> Problem {
-        Problem { why: why.into(), help }
-    }
 }
 
 #[derive(Default)]
@@ -57,7 +49,6 @@ pub(super) struct Resolved {
     /// All other lines keep their numbers.
     pub text: String,
     pub origins: BTreeMap<Vec<String>, Place>,
-    pub notes: Vec<String>,
     /// From the end of the file to its start.
     replacements: Vec<Replacement>,
 }
@@ -87,113 +78,137 @@ impl Resolved {
     }
 }
 
-pub(super) fn resolve(path: &Path, text: &str, vocabulary: &Vocabulary) -> Result<Resolved, Refused> {
-    let mut resolved = Resolved { text: text.to_owned(), ..Resolved::default() };
-    let mut references = Vec::from_iter(entries(text).into_iter().filter(is_reference));
-    references.sort_by_key(|entry| std::cmp::Reverse(entry.item.span().map(|span| span.start)));
-    for Entry { path: keys, item, .. } in references {
-        let span = item.span().unwrap_or_default();
-        let error = |message: String, help: &str| {
-            let diagnostic = Diagnostic {
-                code: "from",
-                span: span.clone(),
-                message,
-                label: "this value".to_owned(),
-                help: help.to_owned(),
-            };
-            Refused::from(Diagnostics::one(&path.display().to_string(), text, diagnostic))
+impl References {
+    pub fn read(path: &Path, text: &str, vocabulary: &Vocabulary) -> Result<References, Refused> {
+        let mut references = Vec::from_iter(entries(text).into_iter().filter(is_reference));
+        references.sort_by_key(|entry| std::cmp::Reverse(entry.item.span().map(|span| span.start)));
+        let read = |entry: Entry| {
+            let span = entry.item.span().unwrap_or_default();
+            ReadReference::of(path, text, entry, vocabulary).map_err(|Problem { why, help }| {
+                let (label, help) = ("this value".to_owned(), help.to_owned());
+                let diagnostic = Diagnostic { code: "from", span, message: why, label, help };
+                Refused::from(Diagnostics::one(&path.display().to_string(), text, diagnostic))
+            })
         };
-        let written = &text[span.clone()];
-        let reference = toml::de::ValueDeserializer::parse(written).and_then(Reference::deserialize);
-        let reference = reference
-            .map_err(|it| error(format!("`{}` is not valid: {}", keys.join("."), it.message()), EXAMPLE))?;
-        let file = path.with_file_name("").join(reference.from.replace('\\', "/"));
-        let source = format!("`{}` in `{}`", reference.key, file.display());
-        let refused = |Problem { why, help }| error(format!("{source} {why}"), help);
-        let found = read(&file, &reference).map_err(refused)?;
-        let value = typed(&found.text, &reference, kind_of(&keys, vocabulary)).map_err(refused)?;
-        resolved.notes.extend(
-            found
-                .placeholder
-                .map(|name| format!("{source} is the default for `{name}`, which a deployment may set")),
-        );
-        let message = format!("{source}, line {}, is not valid as `{}`", found.line, keys.join("."));
-        resolved
-            .origins
-            .insert(keys, Place { file: file.display().to_string(), line: found.line, key: reference.key });
-        let value = format!("{value}{}", "\n".repeat(written.matches('\n').count()));
-        resolved.text.replace_range(span.clone(), &value);
-        resolved.replacements.push(Replacement { reference: span, value_length: value.len(), message });
+        references.into_iter().map(read).collect::<Result<_, _>>().map(References)
     }
-    Ok(resolved)
+
+    /// The job file with the values of the named places. With a label, those of that place come first.
+    pub fn resolve(&self, text: &str, label: Option<&str>) -> Resolved {
+        let mut resolved = Resolved { text: text.to_owned(), ..Resolved::default() };
+        for ReadReference { keys, span, source, named, overrides, .. } in &self.0 {
+            let PlacedValue { value, place } = label.and_then(|it| overrides.get(it)).unwrap_or(named);
+            let message = format!("{source}, line {}, is not valid as `{}`", place.line, keys.join("."));
+            let value = format!("{value}{}", "\n".repeat(text[span.clone()].matches('\n').count()));
+            resolved.origins.insert(keys.clone(), place.clone());
+            resolved.text.replace_range(span.clone(), &value);
+            resolved.replacements.push(Replacement {
+                reference: span.clone(),
+                value_length: value.len(),
+                message,
+            });
+        }
+        resolved
+    }
+
+    pub fn labels(&self) -> BTreeSet<&str> {
+        self.0.iter().flat_map(|it| it.overrides.keys()).map(String::as_str).collect()
+    }
+
+    /// The keys of the job file that the place with this label overrides, each with its line there.
+    pub fn overridden_by(&self, label: &str) -> Vec<(&[String], &Place)> {
+        self.0.iter().rev().filter_map(|it| Some((&it.keys[..], &it.overrides.get(label)?.place))).collect()
+    }
+
+    pub fn spellings(&self) -> BTreeMap<Vec<String>, String> {
+        self.0.iter().map(|it| (it.keys.clone(), it.spelling.clone())).collect()
+    }
+
+    pub fn notes(&self) -> Vec<String> {
+        self.0.iter().filter_map(|it| Some(format!("{} {}", it.source, it.note.as_ref()?))).collect()
+    }
+
+    pub fn unreadable(&self) -> Vec<UncheckedPlace> {
+        self.0.iter().flat_map(|it| it.unreadable.clone()).collect()
+    }
+}
+
+impl ReadReference {
+    /// The `why` of its error is a whole message.
+    fn of(path: &Path, text: &str, entry: Entry, vocabulary: &Vocabulary) -> Result<ReadReference, Problem> {
+        let Entry { path: keys, item, .. } = entry;
+        let span = item.span().unwrap_or_default();
+        let invalid = |why: &str| Problem::new(format!("`{}` is not valid: {why}", keys.join(".")), EXAMPLE);
+        let reference =
+            toml::de::ValueDeserializer::parse(&text[span.clone()]).and_then(Reference::deserialize);
+        let reference = reference.map_err(|error| invalid(error.message()))?;
+        let selector = reference.selector().ok_or_else(|| invalid("it needs either `key` or `pattern`"))?;
+
+        let folder = path.with_file_name("");
+        let source = format!("{selector} in `{}`", folder.join(reference.from.replace('\\', "/")).display());
+        let of_source = |Problem { why, help }| Problem { why: format!("{source} {why}"), help };
+        let Reading { text, mut place, note, others } =
+            read(&folder, &reference, selector).map_err(of_source)?;
+        let kind = kind_of(&keys, vocabulary);
+        let value = typed(&text, &reference, kind).map_err(of_source)?;
+        if place.key.is_empty() {
+            place.key = keys.join(".");
+        }
+        let mut read = ReadReference {
+            spelling: spelling(&item),
+            named: PlacedValue { value, place },
+            overrides: BTreeMap::new(),
+            unreadable: Vec::new(),
+            keys,
+            span,
+            source,
+            note,
+        };
+        for OtherPlace { label, place, text } in others {
+            match text.and_then(|text| typed(&text, &reference, kind)) {
+                Ok(value) => read.add_override(&label, PlacedValue { value, place }),
+                Err(Problem { why, .. }) => read.unreadable.push(UncheckedPlace { place, why }),
+            }
+        }
+        Ok(read)
+    }
+
+    /// Keeps each value of a place once. A further value under the same label gets a number.
+    fn add_override(&mut self, label: &str, other: PlacedValue) {
+        let is_same = |known: &PlacedValue| known.value.to_string() == other.value.to_string();
+        let labels = (1..).map(|nth| if nth == 1 { label.to_owned() } else { format!("{label}-{nth}") });
+        let mut free = labels.filter(|label| self.overrides.get(label).is_none_or(is_same));
+        let label = free.next().expect("the numbers do not end");
+        if !is_same(&self.named) {
+            self.overrides.entry(label).or_insert(other);
+        }
+    }
+}
+
+fn spelling(item: &toml_edit::Item) -> String {
+    let entries = item.as_table_like().into_iter().flat_map(|table| table.iter());
+    let plain = |value: &Value| match value {
+        Value::Array(all) => Value::from_iter(all.iter().filter_map(Value::as_str)),
+        _ => value.as_str().map_or_else(|| value.clone().decorated("", ""), Value::from),
+    };
+    let mut table =
+        InlineTable::from_iter(entries.filter_map(|(key, it)| Some((key, plain(it.as_value()?)))));
+    table.sort_values();
+    table.fmt();
+    table.to_string()
 }
 
 /// A table of pauses has the key `from` too, for its log.
 fn is_reference(entry: &Entry) -> bool {
     let has = |key| entry.item.as_table_like().is_some_and(|table| table.contains_key(key));
-    entry.path != ["variant"] && (has("key") || has("from") && entry.path != ["environment", "pause"])
+    entry.path != ["variant"]
+        && (has("key") || has("pattern") || has("from") && entry.path != ["environment", "pause"])
 }
 
 #[cfg(feature = "full")]
 use super::config::read;
 
 #[cfg(not(feature = "full"))]
-fn read(_: &Path, _: &Reference) -> Result<Found, Problem> {
+fn read(_: &Path, _: &Reference, _: super::reference::Selector<'_>) -> Result<Reading, Problem> {
     Err(Problem::new("cannot be read by this build", "install fencepost with its default features"))
-}
-
-#[derive(Clone, Copy, PartialEq)]
-enum ValueKind {
-    Time,
-    Word,
-    /// A number or a flag, which TOML writes without quotes.
-    Bare,
-}
-
-fn kind_of(keys: &[String], vocabulary: &Vocabulary) -> ValueKind {
-    let name = keys.last().map_or("", String::as_str);
-    let options = vocabulary.presets.iter().flat_map(|it| it.options).map(|it| &it.spec);
-    let settings = vocabulary.systems.iter().flat_map(|it| it.settings);
-    let spec = match keys.iter().rev().nth(1).map(String::as_str) {
-        Some("lock") => options.into_iter().find(|spec| spec.name == name),
-        Some("settings") => settings.into_iter().find(|spec| spec.name == name),
-        _ => None,
-    };
-    match (spec.map(|spec| spec.kind), name) {
-        (Some(SettingKind::Span { .. }), _) => ValueKind::Time,
-        (Some(SettingKind::Word(_)), _) | (None, "gate" | "commit" | "provider") => ValueKind::Word,
-        (Some(_), _) | (None, "servers" | "obeys-deadline" | "per-day" | "per-year") => ValueKind::Bare,
-        (None, _) => ValueKind::Time,
-    }
-}
-
-fn typed(text: &str, reference: &Reference, kind: ValueKind) -> Result<Value, Problem> {
-    let bare = text
-        .to_lowercase()
-        .parse::<Value>()
-        .ok()
-        .filter(|it| it.is_integer() || it.is_float() || it.is_bool());
-    let is_number = bare.as_ref().is_some_and(|it| !it.is_bool());
-    let time = match (kind, &reference.unit) {
-        (ValueKind::Word | ValueKind::Bare, Some(_)) => {
-            return Err(Problem::new("is not used as a time", "remove `unit`"));
-        }
-        (ValueKind::Word, _) => return Ok(text.into()),
-        (ValueKind::Bare, _) => {
-            return bare.ok_or(Problem::new("is neither a number nor a flag", "name another key"));
-        }
-        (ValueKind::Time, Some(unit)) if format!("1{unit}").parse::<Span>().is_err() => {
-            return Err(Problem::new("has an unknown `unit`", "write \"ms\", \"s\", \"m\" or \"h\""));
-        }
-        (ValueKind::Time, Some(unit)) if is_number => format!("{}{unit}", text.replace('_', "")),
-        (ValueKind::Time, None) if is_number && text != "0" => {
-            return Err(Problem::new(
-                "is a number without a unit",
-                "add `unit = \"ms\"` or `unit = \"s\"` beside `key`",
-            ));
-        }
-        (ValueKind::Time, _) => text.to_owned(),
-    };
-    let help = "fencepost reads times such as `30s`, `PT30S` and `00:00:30`, and numbers with `unit`";
-    time.parse::<Span>().map(|time| time.to_string().into()).map_err(|_| Problem::new("is not a time", help))
 }

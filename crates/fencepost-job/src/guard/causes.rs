@@ -3,7 +3,7 @@
 use super::losses::Loss;
 use super::{GuardedLock, Regression};
 use crate::changes::steps::Steps;
-use crate::file::LoadedJob;
+use crate::file::overrides::PlacedLock;
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
@@ -12,10 +12,9 @@ use fencepost_sweep::store::SettingChange;
 
 pub(super) struct Causes<'a> {
     pub job: &'a SearchedJob<'a>,
-    /// The index of the lock in its file.
-    pub index: usize,
+    pub row: &'a JobRow,
     pub lock: &'a GuardedLock,
-    pub file: &'a LoadedJob,
+    pub placed: PlacedLock<'a>,
 }
 
 impl Causes<'_> {
@@ -56,8 +55,12 @@ impl Causes<'_> {
 
     fn regression(&self, changes: Vec<SettingChange>, losses: Vec<Loss>) -> Option<Regression> {
         let floor = losses.first()?.now.key();
-        let place = self.lock.place_of(changes.first().map_or(&floor, |change| &change.key));
-        let row = &self.job.rows[self.index];
+        let place = match (changes.first(), &self.lock.overridden) {
+            (Some(change), _) => self.lock.place_of(&change.key),
+            (None, Some(overridden)) => overridden.place.clone(),
+            (None, None) => self.lock.place_of(&floor),
+        };
+        let row = self.row;
         let sets_lease = |change: &SettingChange| {
             self.reverted(change).is_some_and(|old| old.lock.lease() != row.lock.lease())
         };
@@ -70,7 +73,7 @@ impl Causes<'_> {
     }
 
     fn reverted(&self, change: &SettingChange) -> Option<JobRow> {
-        self.file.reverted(self.job.what_if.catalogue, self.index, change)
+        self.placed.job.reverted(self.job.what_if.catalogue, self.placed.index, change)
     }
 
     fn restoring_lease(&self, row: &JobRow, losses: &[Loss]) -> Option<Span> {

@@ -3,6 +3,7 @@
 use super::causes::Causes;
 use super::hazards::{HeadroomLoss, headroom_losses};
 use super::losses::{losses, notices};
+use super::sources::{changed_references, merged, unchecked_places};
 use super::writing::{Accept, with_floors};
 use super::{GuardResult, GuardedLock, Measured, Notice, NoticeLevel};
 use crate::file::LoadedJob;
@@ -34,14 +35,14 @@ impl Guard {
         self.baseline.is_some() || self.accept.is_some() || has_floors
     }
 
-    /// `limits` and `advised` have one entry for each lock of the file.
+    /// `limits` and `advised` have one entry for each row of the file.
     pub(crate) fn judge(
         &self,
         searched: &SearchedJob<'_>,
         limits: &[LockLimits],
         advised: &[Option<AdviceResult>],
     ) -> Result<GuardResult, Refused> {
-        assert_eq!([limits.len(), advised.len()], [self.job.file.locks.len(); 2]);
+        assert_eq!([limits.len(), advised.len()], [self.job.placed_locks().len(); 2]);
         let is_stopped = searched.what_if.stop.is_raised();
         let accepted_text = if is_stopped { None } else { self.accepted_text(limits)? };
         let read = |text| LoadedJob::of_text(searched.what_if.catalogue, &self.job.path, text);
@@ -59,9 +60,11 @@ impl Guard {
             return Ok(result);
         }
         self.judge_margins(&mut result, searched, job, limits);
-        for ((lock, guarded), advised) in job.file.locks.iter().zip(&result.locks).zip(advised) {
-            result.notices.extend(self.other_floors(&lock.advice, guarded, advised.as_ref()));
+        for ((lock, guarded), advised) in job.placed_locks().into_iter().zip(&result.locks).zip(advised) {
+            result.notices.extend(self.other_floors(&lock.lock().advice, guarded, advised.as_ref()));
         }
+        result.notices.extend(unchecked_places(job, &result.locks[0]));
+        result.notices = merged(result.notices, &result.locks);
         if let Some(name) = untested_workload(&job.file.job) {
             let text = format!(
                 "the workload `{name}` was not run, so these margins are those of an update of one row"
@@ -78,20 +81,28 @@ impl Guard {
         file: &LoadedJob,
         limits: &[LockLimits],
     ) {
-        let mut earlier =
+        let earlier =
             Vec::from_iter(self.baseline.iter().flatten().map(|(lock, limits)| Measured { lock, limits }));
+        let named_earlier = Vec::from_iter(earlier.iter().filter(|it| it.lock.overridden.is_none()));
         // A file's only lock is the same one, even if its library has changed.
-        let is_only_lock = limits.len() == 1 && earlier.len() == 1;
-        for (index, (lock, limits)) in result.locks.iter().zip(limits).enumerate() {
+        let is_only_lock = file.file.locks.len() == 1 && named_earlier.len() == 1;
+        let is_same = |one: &GuardedLock, other: &GuardedLock| {
+            is_only_lock || one.name_in_file() == other.name_in_file()
+        };
+        let rows = result.locks.iter().zip(limits).zip(file.placed_locks()).zip(job.rows);
+        for (((lock, limits), placed), row) in rows {
             let now = Measured { lock, limits };
-            let before = earlier.iter().position(|it| is_only_lock || it.lock.name == lock.name);
-            let before = before.map(|position| earlier.remove(position));
+            // Before a place overrode a value, the named one held there too.
+            let with_label =
+                |label| earlier.iter().find(|it| is_same(it.lock, lock) && it.lock.label() == label);
+            let before = with_label(lock.label()).or_else(|| with_label(None)).copied();
             let changes = before.map(|it| SettingChange::between(&it.lock.values, &lock.values));
-            let causes = Causes { job, index, lock, file };
+            let causes = Causes { job, row, lock, placed };
             result.regressions.extend(causes.of(losses(now, before), changes.unwrap_or_default()));
             result.notices.extend(notices(now, before));
+            result.notices.extend(before.iter().flat_map(|it| changed_references(lock, it.lock)));
         }
-        for gone in earlier {
+        for gone in named_earlier.iter().filter(|it| !result.locks.iter().any(|now| is_same(it.lock, now))) {
             let text =
                 format!("`{}` was removed from the file, so nothing guards it any more", gone.lock.name);
             result.notices.push(result.locks[0].notice(NoticeLevel::Warning, "lock", text));
@@ -135,5 +146,5 @@ impl Guard {
 }
 
 fn locks_of(job: &LoadedJob) -> Vec<GuardedLock> {
-    job.file.locks.iter().map(|lock| GuardedLock::of(job, lock)).collect()
+    job.placed_locks().into_iter().map(GuardedLock::of).collect()
 }

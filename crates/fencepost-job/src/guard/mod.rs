@@ -4,17 +4,18 @@ mod causes;
 pub(crate) mod hazards;
 pub(crate) mod judge;
 pub(crate) mod losses;
+mod sources;
 pub mod writing;
 
-pub use crate::file::references::Place;
+pub use crate::file::reference::Place;
 pub use hazards::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses};
 pub use judge::{Baseline, Guard};
 pub use losses::{Floor, Loss, todays_floors};
 
-use crate::file::{LoadedJob, keys};
+use crate::file::keys;
+use crate::file::overrides::PlacedLock;
 use crate::margins::limits::LockLimits;
 use fencepost_model::Span;
-use fencepost_scenario::JobLock;
 use fencepost_sweep::store::SettingChange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -47,6 +48,19 @@ pub struct GuardedLock {
     pub other_floors: BTreeMap<String, String>,
     /// The line that gives each value, which may be in the application's own file.
     pub places: BTreeMap<String, Place>,
+    /// The keys whose values come from the application, each with its reference as TOML.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub references: BTreeMap<String, String>,
+    /// `None` unless a second place has given the lock these values.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub overridden: Option<Overridden>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Overridden {
+    /// The end of the lock's name, such as `prod`.
+    pub label: String,
+    pub place: Place,
 }
 
 /// The margins that one cause has cost a lock.
@@ -87,7 +101,8 @@ struct Measured<'a> {
 }
 
 impl GuardedLock {
-    pub fn of(job: &LoadedJob, lock: &JobLock) -> GuardedLock {
+    pub(crate) fn of(placed: PlacedLock<'_>) -> GuardedLock {
+        let (job, lock) = (placed.job, placed.lock());
         let margins = lock.margins.iter();
         let floors = margins.map(|it| {
             (format!("floor.{}.{}", it.harm, it.faults), it.least.map_or(Floor::Safe, Floor::UpTo))
@@ -95,14 +110,23 @@ impl GuardedLock {
         let floors = floors
             .chain(lock.longest_outage.map(|most| (OUTAGE_FLOOR.to_owned(), Floor::UpTo(most))))
             .collect();
-        let (values, other_floors, places) = Default::default();
-        let mut guarded =
-            GuardedLock { name: lock.advice.variant.name.clone(), values, floors, other_floors, places };
+        let mut guarded = GuardedLock {
+            name: lock.advice.variant.name.clone(),
+            values: BTreeMap::new(),
+            floors,
+            other_floors: BTreeMap::new(),
+            places: BTreeMap::new(),
+            references: BTreeMap::new(),
+            overridden: placed
+                .overridden
+                .map(|(label, place)| Overridden { label: label.to_owned(), place: place.clone() }),
+        };
         for entry in keys::entries(&job.text) {
             let own = entry.path.strip_prefix(&lock.table[..]).unwrap_or(&entry.path);
             let key = own.join(".");
             let here = Place { file: job.path.display().to_string(), line: entry.line, key: key.clone() };
             guarded.places.insert(key.clone(), job.origins.get(&entry.path).cloned().unwrap_or(here));
+            guarded.references.extend(job.references.get(&entry.path).map(|it| (key.clone(), it.clone())));
             let Some(value) = entry.literal() else { continue };
             match own[0].as_str() {
                 "format" | "title" | "variant" | "workload" | "headroom" => {}
@@ -112,6 +136,15 @@ impl GuardedLock {
             }
         }
         guarded
+    }
+
+    fn label(&self) -> Option<&str> {
+        self.overridden.as_ref().map(|it| it.label.as_str())
+    }
+
+    /// The name that the job file gives the lock.
+    fn name_in_file(&self) -> &str {
+        self.label().and_then(|label| self.name.strip_suffix(label)?.strip_suffix('-')).unwrap_or(&self.name)
     }
 
     /// The place of a key, or that of the lock if the file lacks the key.

@@ -1,14 +1,17 @@
 //! Writes a job file, and gives it today's margins as floors.
 
 use super::GuardedLock;
-use super::losses::todays_floors;
+use super::losses::{Floor, todays_floors};
 use crate::file::{LoadedJob, keys};
 use crate::margins::limits::{GuardedHarm, LockLimits};
 use crate::rows::JobRow;
 use crate::scenarios::times::work_under;
 use fencepost_model::Gate;
-use fencepost_scenario::{ADVICE_FORMAT, Job, Variant, Vocabulary};
+use fencepost_scenario::{Job, Variant, Vocabulary};
 use toml_edit::{DocumentMut, Key};
+
+/// The oldest format that has floors for margins. Writing a newer one would lock out the builds that workflows have pinned.
+const FORMAT_OF_FLOORS: i64 = 2;
 
 const HEAD: &str = "\
 # `fencepost compare lock.toml` fails if a margin falls below its floor. A floor of \"0s\" accepts that harm.
@@ -52,9 +55,12 @@ pub fn new_file(named: &[Variant], rows: &[JobRow], vocabulary: &Vocabulary) -> 
     let table =
         |lock: &&Variant| format!("\n[variant.{}]\n{}", Key::new(&lock.name), lines(lock, vocabulary));
     match locks[..] {
-        [only] => format!("{HEAD}format = {ADVICE_FORMAT}\n{}{numbers}", lines(only, vocabulary)),
+        [only] => format!("{HEAD}format = {FORMAT_OF_FLOORS}\n{}{numbers}", lines(only, vocabulary)),
         _ => {
-            format!("{HEAD}format = {ADVICE_FORMAT}\n{numbers}{}", String::from_iter(locks.iter().map(table)))
+            format!(
+                "{HEAD}format = {FORMAT_OF_FLOORS}\n{numbers}{}",
+                String::from_iter(locks.iter().map(table))
+            )
         }
     }
 }
@@ -71,14 +77,23 @@ fn lines(lock: &Variant, vocabulary: &Vocabulary) -> String {
 /// `text` with the floors of these limits. `job` was read from it.
 pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: Accept) -> Option<String> {
     let mut document: DocumentMut = text.parse().ok()?;
-    keys::set(&mut document, &["format".to_owned()], Some(i64::from(ADVICE_FORMAT).into()))?;
-    for (lock, limits) in job.file.locks.iter().zip(limits) {
-        let (old, gate) = (GuardedLock::of(job, lock).floors, lock.advice.variant.gate);
-        for (column, floor) in todays_floors(limits, gate) {
+    if document.get("format").and_then(|it| it.as_integer()) < Some(FORMAT_OF_FLOORS) {
+        keys::set(&mut document, &["format".to_owned()], Some(FORMAT_OF_FLOORS.into()))?;
+    }
+    let rows = Vec::from_iter(job.placed_locks().into_iter().zip(limits));
+    for (placed, _) in rows.iter().filter(|(placed, _)| placed.overridden.is_none()) {
+        // The rows of one lock share its floors, so the weakest sets them.
+        let same_lock = rows.iter().filter(|(other, _)| other.index == placed.index);
+        let all = same_lock.flat_map(|(it, limits)| todays_floors(limits, it.lock().advice.variant.gate));
+        let all = Vec::from_iter(all);
+        let (lock, old) = (placed.lock(), GuardedLock::of(*placed).floors);
+        for (column, own) in &all {
+            let of_column = all.iter().filter(|(other, _)| other.key() == column.key());
+            let floor = of_column.map(|(_, floor)| *floor).fold(*own, Floor::min);
             let is_wanted = match old.get(&column.key()) {
                 Some(old) => floor > *old || floor < *old && accept == Accept::Weaker,
                 // Behind a gate, a shorter lease shows only in the margins of two holders.
-                None => column.harm == GuardedHarm::Data || gate != Gate::None,
+                None => column.harm == GuardedHarm::Data || lock.advice.variant.gate != Gate::None,
             };
             let path =
                 Vec::from_iter(lock.table.iter().cloned().chain(column.key().split('.').map(str::to_owned)));

@@ -7,6 +7,7 @@
 use super::finding::{CiFinding, worse};
 use crate::inert::visible;
 use crate::stored::missing_runs;
+use fencepost_sweep::Refused;
 use fencepost_sweep::RowStatus;
 use fencepost_sweep::store::{Comparison, StoredRow};
 
@@ -26,6 +27,23 @@ fn annotation(finding: &CiFinding, file: &dyn Fn(&str) -> Option<String>) -> Str
     let text = if text.is_empty() { &finding.title } else { text };
     let next = if next.is_empty() { String::new() } else { format!("Next  {next}") };
     annotation_at(level, file(path).as_deref(), *line, &finding.heading(), &format!("{text}\n"), &next)
+}
+
+/// An error for each reason why a job file was refused. `path` is that file.
+pub fn refusal_annotations(refused: &Refused, path: &str, file: &dyn Fn(&str) -> Option<String>) -> String {
+    let error = |path: &str, line, message: &str, help: &str| {
+        let text = format!("{message}\nhelp: {help}");
+        annotation_at("error", file(path).as_deref(), line, "the lock cannot be checked", &text, "")
+    };
+    match refused {
+        Refused::Bad { message, help } => error(path, 1, message, help),
+        Refused::Diagnostics(files) => {
+            let files = files.iter().map(|it| it.with_lines());
+            let all = files.flat_map(|(path, errors)| errors.map(move |(line, it)| (path, line, it)));
+            all.map(|(path, line, it)| error(path, line, &it.message, &it.help)).collect()
+        }
+        Refused::Nothing { .. } => String::new(),
+    }
 }
 
 /// Formats an `error` or `warning`. `file` is relative to the root of the repository.

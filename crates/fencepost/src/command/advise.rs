@@ -26,6 +26,8 @@ use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, StopFlag};
 use std::fs;
 use std::path::{Path, PathBuf};
 
+const OVERRIDDEN: &str = "values that a second place of the application may override";
+
 #[derive(Debug, Args)]
 pub(crate) struct AdviseArgs {
     /// Advice file with the settings of the lock and the figures of its environment; `fencepost new
@@ -97,7 +99,11 @@ impl<'a> AdviseCommand<'a> {
         supervision: &Supervision,
     ) -> Result<AdviseCommand<'a>, ReplayError> {
         check_writable(&[args.html.as_deref()])?;
-        let advice = read(catalogue, &args.file)?;
+        let mut job = read_job(catalogue, &args.file)?;
+        if args.gate && job.has_overrides() {
+            return Err(for_compare(&args.file, OVERRIDDEN).into());
+        }
+        let advice = job.file.locks.remove(0).advice;
         let has_margins =
             JOB_KEYS.iter().any(|key| key.starts_with("floor") && advice.line_of(key).is_some());
         if args.gate && has_margins {
@@ -251,7 +257,8 @@ pub(super) fn read_job(catalogue: &Catalogue, path: &Path) -> Result<LoadedJob, 
     }
     let unused =
         file.job.write_timeout.map(|_| "only `fencepost compare` uses `job.write-timeout`".to_owned());
-    notes.iter().chain(&unused).for_each(|note| print_stderr(&format!("note: {note}\n")));
+    let overridden = job.has_overrides().then(|| format!("only `fencepost compare` checks {OVERRIDDEN}"));
+    notes.iter().chain(&unused).chain(&overridden).for_each(|note| print_stderr(&format!("note: {note}\n")));
     Ok(job)
 }
 

@@ -1,12 +1,16 @@
 //! Turns a configuration file into keys with dots, and their values.
 
+use super::placeholder::without_erb;
 use super::yaml;
-use crate::file::references::Problem;
+use crate::file::reference::Problem;
+use java_properties::LineContent;
+use regex::Regex;
 use serde_json::Value;
 use std::path::Path;
+use std::sync::LazyLock;
 
-/// Stands for `$` while a `.env` file is parsed, because the parser would fill in this process's own variables.
-const DOLLAR: &str = "\u{e024}";
+/// The most spellings of one key, with the positions or the names of the entries of its lists.
+const MOST_SPELLINGS: usize = 8;
 
 #[derive(Clone, Copy)]
 pub(super) enum Format {
@@ -17,10 +21,11 @@ pub(super) enum Format {
     Env,
 }
 
+#[derive(Clone)]
 pub(super) struct Setting {
     pub key: String,
     pub value: String,
-    /// Only YAML has more than document 1.
+    /// Only YAML and properties have more than document 1.
     pub document: usize,
 }
 
@@ -40,29 +45,19 @@ impl Format {
     pub fn settings(self, text: &str) -> Result<Vec<Setting>, Problem> {
         let line_at = |offset: usize| text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1;
         let trees: Vec<Value> = match self {
-            Format::Yaml => yaml::documents(text)?,
-            Format::Json => vec![serde_json::from_str(text).map_err(|it| invalid("JSON", Some(it.line())))?],
+            Format::Yaml => yaml::documents(&without_erb(text))?,
+            Format::Json => {
+                let tree = jsonc_parser::parse_to_serde_value(text, &jsonc_parser::ParseOptions::default());
+                vec![tree.map_err(|it| invalid("JSON", Some(it.line_display())))?]
+            }
             Format::Toml => vec![
                 toml::from_str(text).map_err(|it| invalid("TOML", it.span().map(|it| line_at(it.start))))?,
             ],
             Format::Properties => return properties(text),
-            Format::Env => {
-                let hidden = text.replace('$', DOLLAR);
-                let setting = |line: dotenvy::Result<(String, String)>| match line {
-                    Ok((key, value)) => Ok(Setting { key, value: value.replace(DOLLAR, "$"), document: 1 }),
-                    Err(dotenvy::Error::LineParse(part, _)) => {
-                        let line = text.find(part.replace(DOLLAR, "$").trim_end()).map(line_at);
-                        Err(Problem {
-                            help: "write `NAME=value`, and put a value with spaces in quotes",
-                            ..invalid("`.env`", line)
-                        })
-                    }
-                    Err(_) => Err(invalid("`.env`", None)),
-                };
-                return dotenvy::from_read_iter(hidden.as_bytes()).map(setting).collect();
-            }
+            Format::Env => return Ok(variables(text)),
         };
-        Ok(trees.iter().zip(1..).flat_map(|(tree, document)| flattened(tree, "", document)).collect())
+        let top = [String::new()];
+        Ok(trees.iter().zip(1..).flat_map(|(tree, document)| flattened(tree, &top, document)).collect())
     }
 }
 
@@ -70,7 +65,6 @@ impl Format {
 pub(super) fn invalid(format: &str, line: Option<usize>) -> Problem {
     let place = line.map(|line| format!(" in line {line}")).unwrap_or_default();
     let help = match format {
-        "JSON" => "JSON allows neither comments nor a comma after the last entry",
         "YAML" => "look for a tab, wrong indentation, a key that stands twice, or a template",
         _ => "mend the file",
     };
@@ -83,26 +77,66 @@ fn properties(text: &str) -> Result<Vec<Setting>, Problem> {
         if it.is_ascii() { it.to_string() } else { format!("\\u{:04x}", u32::from(it).min(0xfffd)) }
     };
     let ascii = String::from_iter(text.chars().map(escaped));
-    let mut all = Vec::new();
-    let mut lines = java_properties::PropertiesIter::new(ascii.as_bytes());
-    let read = lines.read_into(|key, value| all.push(Setting { key, value, document: 1 }));
-    read.map(|()| all).map_err(|error| invalid("as properties", error.line_number()))
+    let (mut all, mut document) = (Vec::new(), 1);
+    for line in java_properties::PropertiesIter::new(ascii.as_bytes()) {
+        match line.map_err(|error| invalid("as properties", error.line_number()))?.consume_content() {
+            LineContent::KVPair(key, value) => all.push(Setting { key, value, document }),
+            LineContent::Comment(comment) => document += usize::from(comment.trim() == "---"),
+        }
+    }
+    Ok(all)
 }
 
-/// The entries of a list have their positions as keys, from 0.
-fn flattened(tree: &Value, key: &str, document: usize) -> Vec<Setting> {
-    let below =
-        |part: &str, inner| flattened(inner, format!("{key}.{part}").trim_start_matches('.'), document);
+/// The variables of a `.env` file. Like the readers of Python and Node, it takes any text up to a comment as a value.
+/// `dotenvy` refuses a whole file for one space or apostrophe, and fills in this process's own variables.
+fn variables(text: &str) -> Vec<Setting> {
+    static VARIABLE: LazyLock<Regex> = LazyLock::new(|| {
+        let name = r"^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*";
+        let value = r#"(?:"((?:\\.|[^"\\])*)"|'([^']*)'|(.*?))"#;
+        Regex::new(&format!(r"(?mR){name}{value}(?:[ \t]+#.*|[ \t]*)$")).expect("the pattern is valid")
+    });
+    let setting = |parts: regex::Captures<'_>| {
+        let (_, [key, value]) = parts.extract();
+        Setting { key: key.to_owned(), value: value.to_owned(), document: 1 }
+    };
+    VARIABLE.captures_iter(text).map(setting).collect()
+}
+
+/// The settings below a node, whose key has these spellings.
+fn flattened(tree: &Value, keys: &[String], document: usize) -> Vec<Setting> {
+    let below = |parts: &[&str], inner: &Value| {
+        let joined = |key: &String, part: &str| format!("{key}.{part}").trim_start_matches('.').to_owned();
+        let all = keys.iter().flat_map(|key| parts.iter().map(move |part| joined(key, part)));
+        flattened(inner, &Vec::from_iter(all.take(MOST_SPELLINGS)), document)
+    };
     let value = match tree {
         Value::Object(entries) => {
-            return entries.iter().flat_map(|(part, inner)| below(part, inner)).collect();
+            return entries.iter().flat_map(|(part, inner)| below(&[part], inner)).collect();
         }
         Value::Array(all) => {
-            return all.iter().enumerate().flat_map(|(at, inner)| below(&at.to_string(), inner)).collect();
+            let entry = |(position, inner): (usize, &Value)| {
+                let position = position.to_string();
+                match (variable_in_list(inner), inner["name"].as_str()) {
+                    (Some((name, value)), _) => [below(&[&position], inner), below(&[name], &value)].concat(),
+                    (None, Some(name)) => below(&[&position, name], inner),
+                    (None, None) => below(&[&position], inner),
+                }
+            };
+            return all.iter().enumerate().flat_map(entry).collect();
         }
         Value::String(text) => text.clone(),
         Value::Null => String::new(),
         other => other.to_string(),
     };
-    vec![Setting { key: key.to_owned(), value, document }]
+    keys.iter().map(|key| Setting { key: key.clone(), value: value.clone(), document }).collect()
+}
+
+/// The name and the value of an entry `{ name: NAME, value: VALUE }` or `NAME=VALUE`.
+fn variable_in_list(entry: &Value) -> Option<(&str, Value)> {
+    match entry {
+        Value::String(text) => text.split_once('=').map(|(name, value)| (name, value.into())),
+        _ => entry["name"]
+            .as_str()
+            .zip(entry.get("value").filter(|it| !it.is_array() && !it.is_object()).cloned()),
+    }
 }

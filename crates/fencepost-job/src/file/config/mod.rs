@@ -1,101 +1,246 @@
-//! Reads one value from an application's configuration. No other value of the file leaves this module.
+//! Reads every value that an application's files give to one key. No other value of those files leaves this module.
+//!
+//! Frameworks differ in which of two values wins, so none is imitated, and both are reported.
 
+mod files;
 mod formats;
+mod placeholder;
 mod yaml;
 
-use super::references::{Found, Problem, Reference};
+use super::reference::{OtherPlace, Place, Problem, Reading, Reference, Selector};
+use super::source;
 use fencepost_scenario::nearest;
-use fencepost_sweep::TextFile;
+use files::{ConfigFile, is_spelling_of};
 use formats::{Format, Setting};
-use std::path::Path;
+use placeholder::{Placeholder, is_unfilled, names_in};
+use std::collections::BTreeSet;
+use std::path::{Path, PathBuf};
 
-/// The most placeholders that may lead from one key to another.
-const MOST_PLACEHOLDERS: usize = 8;
-/// The most lines that are tried to find that of a value.
-const MOST_LINES: usize = 50;
+/// The most values that are looked at for one key. It also ends circles of placeholders.
+const MOST_VALUES: usize = 200;
+const MOST_VALUE_BYTES: usize = 1_000;
 
-pub(super) fn read(path: &Path, reference: &Reference) -> Result<Found, Problem> {
-    let help = "`from` is relative to the folder of the job file";
-    let text = TextFile::CONFIG
-        .read(path)
-        .map_err(|error| Problem::new(format!("cannot be read: {error}"), help))?;
-    let help = "its name has to end in .yml, .yaml, .toml, .json, .properties or .env";
-    let format = Format::of(path).ok_or(Problem::new("cannot be read: the format is not known", help))?;
-    let value_in = |text: &str| value_of(&format.settings(text)?, reference);
-    let (value, placeholder) = value_in(&text)?;
-    let line =
-        line_of(&text, &value, &reference.key, |changed| value_in(changed).is_ok_and(|(it, _)| it != value));
-    Ok(Found { text: value, line, placeholder })
+/// `folder` is that of the job file.
+pub(super) fn read(folder: &Path, reference: &Reference, selector: Selector<'_>) -> Result<Reading, Problem> {
+    let path = in_folder(folder, &reference.from);
+    let key = match selector {
+        Selector::Key(key) => key,
+        Selector::Pattern(_) => "",
+    };
+    let mut files = vec![named_file(&path, selector)?];
+    let candidates = match &reference.overrides {
+        Some(listed) => listed.iter().map(|name| in_folder(folder, name)).collect(),
+        None => [vec![path.clone()], files::beside(&path).map_err(unlisted_folder)?].concat(),
+    };
+    let (own, candidates): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|it| *it == path);
+    // A name in source code is no key of the configuration.
+    let names = BTreeSet::from_iter((!files[0].is_source()).then(|| key.to_owned()));
+    let unreadable = files::add_relevant(&mut files, candidates, names);
+
+    let application = Application { files: &files, reference, key, searches_named_file: !own.is_empty() };
+    let mut reading = application.read()?;
+    reading.others.extend(unreadable.into_iter().map(|(path, problem)| OtherPlace {
+        label: String::new(),
+        place: Place { file: path.display().to_string(), line: 1, key: key.to_owned() },
+        text: Err(problem),
+    }));
+    Ok(reading)
 }
 
-/// The value, and the placeholder whose default it is.
-fn value_of(settings: &[Setting], reference: &Reference) -> Result<(String, Option<String>), Problem> {
-    let Some(mut value) = lookup(settings, &reference.key, reference.document)? else {
-        let near = nearest(&reference.key, settings.iter().map(|it| it.key.as_str()))
-            .filter(|it| *it != reference.key);
-        let why = near.map_or("is missing".to_owned(), |near| format!("is missing; did you mean `{near}`?"));
-        return Err(Problem::new(why, "name a single value, with dots between the parts of its key"));
+fn in_folder(folder: &Path, name: &str) -> PathBuf {
+    folder.join(name.replace('\\', "/"))
+}
+
+fn unlisted_folder(error: std::io::Error) -> Problem {
+    Problem::new(
+        format!("lies in a folder that cannot be listed: {error}"),
+        "name the files under `overrides`",
+    )
+}
+
+/// A pattern reads any file as source code.
+fn named_file(path: &Path, selector: Selector<'_>) -> Result<ConfigFile, Problem> {
+    let text = files::read(path)?;
+    let key = match (Format::of(path), selector) {
+        (Some(format), Selector::Key(_)) => return ConfigFile::parse(path, text, format),
+        (None, Selector::Key(key)) => key,
+        (_, Selector::Pattern(_)) => "",
     };
-    let mut defaulted = None;
-    for _ in 0..MOST_PLACEHOLDERS {
-        let Some((before, inner, after)) = placeholder_in(&value) else { break };
-        let (name, default) =
-            inner.split_once(':').map_or((inner, None), |(name, default)| (name, Some(default)));
-        let default = default
-            .filter(|it| !it.starts_with(['?', '+']))
-            .map(|it| it.strip_prefix(['-', '=']).unwrap_or(it));
-        let own = lookup(settings, name, reference.document)?.filter(|_| name != reference.key);
-        if own.is_none() {
-            defaulted.get_or_insert_with(|| name.to_owned());
-        }
-        let Some(filling) = own.as_deref().or(default) else { break };
-        value = format!("{before}{filling}{after}");
+    let found = source::read(path, &text, selector)?;
+    let line = found.as_ref().map_or(1, |it| it.line);
+    let setting = found.map(|it| Setting { key: key.to_owned(), value: it.text, document: 1 });
+    Ok(ConfigFile::of_source(path, setting, line))
+}
+
+/// One setting, by its indexes.
+#[derive(Clone, Copy, PartialEq)]
+struct SettingId {
+    file: usize,
+    index: usize,
+}
+
+/// A value, some of whose placeholders may have been filled.
+struct Filling {
+    text: String,
+    /// The setting that was filled in last.
+    origin: SettingId,
+    /// The first placeholder whose default was taken.
+    defaulted: Option<String>,
+}
+
+struct Application<'a> {
+    /// The first is the one that the job file names.
+    files: &'a [ConfigFile],
+    reference: &'a Reference,
+    key: &'a str,
+    /// Whether a second value in the named file counts.
+    searches_named_file: bool,
+}
+
+impl Application<'_> {
+    fn read(&self) -> Result<Reading, Problem> {
+        let is_in_document = |id: &SettingId| {
+            id.file > 0 || self.reference.document.is_none_or(|number| number == self.setting(*id).document)
+        };
+        let is_named = |id: &SettingId| id.file == 0 && self.setting(*id).key == self.key;
+        let named = self.all().filter(is_in_document).find(is_named);
+        let others = self.spellings_of(self.key).filter(is_in_document).filter(|id| Some(*id) != named);
+        let others = others.filter(|_| !self.files[0].is_source());
+        let mut fillings = self.fillings(named.into_iter().chain(others).collect())?.into_iter();
+
+        let mut reading = match named.and_then(|_| fillings.next()) {
+            Some(Filling { text, origin, defaulted }) => Reading {
+                text: whole(&text)?,
+                place: Place { key: self.key.to_owned(), ..self.place_of(origin) },
+                note: defaulted
+                    .map(|name| format!("is the default for `{name}`, which a deployment may set")),
+                others: Vec::new(),
+            },
+            None => self.default()?,
+        };
+        let differs = |it: &Filling| whole(&it.text).ok().as_ref() != Some(&reading.text);
+        let other = |Filling { text, origin, .. }: Filling| OtherPlace {
+            label: self.label(origin),
+            place: self.place_of(origin),
+            text: whole(&text),
+        };
+        let others = fillings.filter(differs).map(other).collect();
+        reading.others = others;
+        Ok(reading)
     }
-    if value.contains('$') || value.contains("{{") || value.contains("<%") || value.starts_with('@') {
+
+    /// The reading of a key that the named file lacks.
+    fn default(&self) -> Result<Reading, Problem> {
+        let file = &self.files[0];
+        if let Some(text) = self.reference.default.clone() {
+            let place = Place { file: file.path.display().to_string(), line: 1, key: self.key.to_owned() };
+            let note = Some("is missing, so the job file's `default` counts".to_owned());
+            return Ok(Reading { text, place, note, others: Vec::new() });
+        }
+        if file.is_source() {
+            let help = "`key` finds `NAME = VALUE`, `NAME: VALUE` and `NAME(VALUE)`, and `pattern` anything else; \
+                        neither sees comments";
+            return Err(Problem::new("has no match", help));
+        }
+        let near =
+            nearest(self.key, file.settings.iter().map(|it| it.key.as_str())).filter(|it| *it != self.key);
+        let why = near.map_or("is missing".to_owned(), |near| format!("is missing; did you mean `{near}`?"));
+        Err(Problem::new(why, "name a single value, with dots between the parts of its key"))
+    }
+
+    /// Every value that these settings can have. The first is the one that the first setting has by its own document.
+    fn fillings(&self, settings: Vec<SettingId>) -> Result<Vec<Filling>, Problem> {
+        let unfilled = |id| Filling { text: self.setting(id).value.clone(), origin: id, defaulted: None };
+        let (mut open, mut done) = (Vec::from_iter(settings.into_iter().rev().map(unfilled)), Vec::new());
+        for _ in 0..MOST_VALUES {
+            let Some(filling) = open.pop() else { return Ok(done) };
+            let next = self.with_placeholder_filled(&filling);
+            if next.is_empty() {
+                done.push(filling);
+            }
+            open.extend(next.into_iter().rev());
+        }
+        let why = format!("is set in over {MOST_VALUES} places, or its placeholders form a circle");
+        Err(Problem::new(why, "name the files that count under `overrides`"))
+    }
+
+    /// The values that the first placeholder can give. A setting of the same document leaves its default no chance.
+    fn with_placeholder_filled(&self, filling: &Filling) -> Vec<Filling> {
+        let placeholder =
+            Placeholder::first_in(&filling.text).filter(|_| filling.text.len() <= MOST_VALUE_BYTES);
+        let Some(placeholder) = placeholder else { return Vec::new() };
+        let document_of = |id: SettingId| (id.file, self.setting(id).document);
+        let is_near = |id: &SettingId| {
+            document_of(*id) == document_of(filling.origin) && self.setting(*id).key == placeholder.name
+        };
+        let is_no_circle =
+            |id: &SettingId| !names_in(&self.setting(*id).value).any(|it| it == placeholder.name);
+        let near = self.all().filter(is_no_circle).find(is_near);
+        let others = self.spellings_of(placeholder.name).filter(is_no_circle).filter(|id| Some(*id) != near);
+
+        let by_setting = |origin| Filling {
+            text: placeholder.filled(&self.setting(origin).value),
+            origin,
+            defaulted: filling.defaulted.clone(),
+        };
+        let by_default = placeholder.default.map(|default| Filling {
+            text: placeholder.filled(default),
+            origin: filling.origin,
+            defaulted: filling.defaulted.clone().or(Some(placeholder.name.to_owned())),
+        });
+        near.map(by_setting)
+            .or(by_default)
+            .into_iter()
+            .chain(others.take(MOST_VALUES).map(by_setting))
+            .collect()
+    }
+
+    /// The words of a setting's file name and key that the named place lacks, or else the number of its document.
+    fn label(&self, id: SettingId) -> String {
+        let words = |file: &ConfigFile, key: &str| {
+            let text = format!("{} {key}", file.path.file_name().unwrap_or_default().to_string_lossy());
+            let all = text.split(|it: char| !it.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+            Vec::from_iter(all.map(str::to_lowercase))
+        };
+        let Setting { key, document, .. } = self.setting(id);
+        let named = words(&self.files[0], self.key);
+        let mut own = words(&self.files[id.file], key);
+        own.retain(|word| !named.contains(word) && !named.concat().contains(word.as_str()));
+        own.truncate(2);
+        own.extend((*document > 1).then(|| format!("document-{document}")));
+        if own.is_empty() { "other".to_owned() } else { own.join("-") }
+    }
+
+    fn all(&self) -> impl Iterator<Item = SettingId> {
+        let ids = |(file, it): (usize, &ConfigFile)| {
+            (0..it.settings.len()).map(move |index| SettingId { file, index })
+        };
+        self.files.iter().enumerate().flat_map(ids)
+    }
+
+    /// The settings with this name in the files that count.
+    fn spellings_of(&self, name: &str) -> impl Iterator<Item = SettingId> {
+        let counts = |id: &SettingId| id.file > 0 || self.searches_named_file;
+        self.all().filter(counts).filter(move |id| is_spelling_of(&self.setting(*id).key, name))
+    }
+
+    fn setting(&self, id: SettingId) -> &Setting {
+        &self.files[id.file].settings[id.index]
+    }
+
+    fn place_of(&self, id: SettingId) -> Place {
+        self.files[id.file].place_of(id.index)
+    }
+}
+
+/// Fails if the value is empty, or still has a placeholder.
+fn whole(value: &str) -> Result<String, Problem> {
+    if is_unfilled(value) {
         let help = "give it a default, as in `${LEASE:30s}`, or name the file that has the value";
         return Err(Problem::new("is a placeholder without a default", help));
     }
     match value.trim() {
         "" => Err(Problem::new("is empty", "give it a value")),
-        value => Ok((value.to_owned(), defaulted)),
+        value => Ok(value.to_owned()),
     }
-}
-
-/// The text before, in and after `${…}`.
-fn placeholder_in(value: &str) -> Option<(&str, &str, &str)> {
-    let (before, rest) = value.split_once("${")?;
-    let (inner, after) = rest.rsplit_once('}')?;
-    Some((before, inner, after))
-}
-
-/// Programs differ in which of two values they take, so that is an error.
-fn lookup(settings: &[Setting], key: &str, document: Option<usize>) -> Result<Option<String>, Problem> {
-    let mut all =
-        settings.iter().filter(|it| it.key == key && document.is_none_or(|number| number == it.document));
-    let Some(first) = all.next() else { return Ok(None) };
-    match all.find(|other| other.value != first.value) {
-        None => Ok(Some(first.value.clone())),
-        Some(other) if other.document == first.document => {
-            Err(Problem::new("has two different values", "remove one"))
-        }
-        Some(other) => {
-            let why = format!("differs between the documents {} and {}", first.document, other.document);
-            Err(Problem::new(why, "choose one beside `key`, such as `document = 1`"))
-        }
-    }
-}
-
-/// The line in which a change of the value has an effect. That works for every format, and follows anchors.
-fn line_of(text: &str, value: &str, key: &str, has_effect: impl Fn(&str) -> bool) -> usize {
-    let name = key.rsplit('.').next().unwrap_or(key);
-    let lines = Vec::from_iter(text.split_inclusive('\n'));
-    let digits = value.split(|it: char| !it.is_ascii_digit()).find(|it| !it.is_empty()).unwrap_or(value);
-    let mut candidates = Vec::from_iter((0..lines.len()).filter(|index| lines[*index].contains(digits)));
-    candidates.sort_by_key(|index| !lines[*index].contains(name));
-    let sets_value = |index: &usize| {
-        let changed = lines[*index].replace(digits, &format!("1{digits}"));
-        has_effect(&[&lines[..*index], &[&changed], &lines[index + 1..]].concat().concat())
-    };
-    let found = candidates.into_iter().take(MOST_LINES).find(sets_value);
-    found.or_else(|| lines.iter().position(|line| line.contains(name))).unwrap_or(0) + 1
 }

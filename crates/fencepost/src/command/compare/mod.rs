@@ -8,15 +8,18 @@ mod live;
 
 pub(super) use job::recommendation;
 
+use super::outcome::file_in_repository;
 use super::run::args::RunFormat;
 use super::shared_args::{ExecutionArgs, JobArgs, time_of_job};
 use super::{Outcome, index};
+use crate::output::print_data;
 use crate::supervisor::Supervision;
 use clap::Args;
 use differences::show_differences;
 use fencepost_job::file::is_job;
 use fencepost_job::{Request, Wanted, named_variants};
 use fencepost_model::Span;
+use fencepost_report::ci::refusal_annotations;
 use fencepost_scenario::Job;
 use fencepost_sweep::{Catalogue, Refused, Seeds};
 use guard::GuardArgs;
@@ -84,6 +87,13 @@ impl CompareArgs {
         }
     }
 
+    /// Shows on GitHub why a job file cannot be checked.
+    fn annotate(&self, refused: &Refused, file: &Path) {
+        if self.format == Some(RunFormat::Github) {
+            print_data(&refusal_annotations(refused, &file.display().to_string(), &file_in_repository));
+        }
+    }
+
     pub fn names(&self) -> Vec<&str> {
         self.locks.iter().chain(&self.lock).map(|name| name.trim()).filter(|name| !name.is_empty()).collect()
     }
@@ -106,7 +116,9 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     }
     let request = match names.iter().map(Path::new).find(|name| is_job(name)) {
         Some(file) if names.len() == 1 && job == Job::default() => {
-            Request::of_file(catalogue, args.guard.open(catalogue, file)?)?
+            let request =
+                args.guard.open(catalogue, file).and_then(|guard| Request::of_file(catalogue, guard));
+            request.inspect_err(|refused| args.annotate(refused, file))?
         }
         Some(file) => {
             let message =

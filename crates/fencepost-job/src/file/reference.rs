@@ -1,0 +1,87 @@
+//! `{ from = FILE, key = KEY }` in a job file, and what is found there.
+
+use serde::{Deserialize, Serialize};
+use std::fmt;
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+#[cfg_attr(not(feature = "full"), expect(dead_code, reason = "this build reads no other file"))]
+pub(super) struct Reference {
+    pub from: String,
+    key: Option<String>,
+    pattern: Option<String>,
+    /// The unit of a bare number.
+    pub unit: Option<String>,
+    /// The 1-based number of the only document of the file that counts.
+    pub document: Option<usize>,
+    /// The files in which a second value counts; `None` for `from` and the configuration files beside it.
+    pub overrides: Option<Vec<String>>,
+    /// The application's own value if the file lacks the key.
+    pub default: Option<String>,
+}
+
+#[derive(Clone, Copy)]
+#[cfg_attr(not(feature = "full"), expect(dead_code, reason = "this build reads no other file"))]
+pub(super) enum Selector<'a> {
+    Key(&'a str),
+    /// A regular expression with one group.
+    Pattern(&'a str),
+}
+
+impl Reference {
+    /// `None` unless there is either a key or a pattern.
+    pub fn selector(&self) -> Option<Selector<'_>> {
+        match (&self.key, &self.pattern) {
+            (Some(key), None) if !key.is_empty() => Some(Selector::Key(key)),
+            (None, Some(pattern)) => Some(Selector::Pattern(pattern)),
+            _ => None,
+        }
+    }
+}
+
+impl fmt::Display for Selector<'_> {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Selector::Key(key) => write!(f, "`{key}`"),
+            Selector::Pattern(_) => f.write_str("the pattern"),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Place {
+    pub file: String,
+    pub line: usize,
+    /// The name of the key in that file.
+    pub key: String,
+}
+
+/// The values that an application's files give to one key.
+pub(super) struct Reading {
+    pub text: String,
+    pub place: Place,
+    /// Words that follow the name of the key if its value is only a default.
+    pub note: Option<String>,
+    pub others: Vec<OtherPlace>,
+}
+
+/// A second place that sets the key, or a file that may do so and cannot be read.
+pub(super) struct OtherPlace {
+    /// The words that tell it from the named place, such as `prod`.
+    pub label: String,
+    pub place: Place,
+    pub text: Result<String, Problem>,
+}
+
+/// The reason why a value cannot be taken. It never quotes the application's file, which may hold secrets.
+#[derive(Clone)]
+pub(super) struct Problem {
+    pub why: String,
+    pub help: &'static str,
+}
+
+impl Problem {
+    pub fn new(why: impl Into<String>, help: &'static str) -> Problem {
+        Problem { why: why.into(), help }
+    }
+}
