@@ -7,8 +7,8 @@ use crate::guard::writing::{Accept, new_file, with_floors};
 use crate::margins::limits::LockLimits;
 use crate::rows::{JobRow, untested_workload};
 use crate::scenarios::faults::JobScenario;
-use crate::scenarios::times::Times;
-use fencepost_model::FaultKind;
+use crate::scenarios::times::{Times, work_under};
+use fencepost_model::{FaultKind, Span};
 use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_scenario::{Job, Variant, parse};
 use fencepost_sweep::job::{apply_job, side_effects};
@@ -17,6 +17,10 @@ use std::path::Path;
 
 /// The number of renewals in one lease beyond which they take most of the time.
 const MANY_RENEWALS: u64 = 30;
+/// The same for the number of times that the work fits into the lease.
+const MANY_TENURES: u64 = 500;
+/// No tenure is shorter than its messages.
+const SHORTEST_TENURE: Span = Span::from_millis(50);
 
 /// The parts of the answer to compute. Each includes those before it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -75,15 +79,10 @@ impl Request {
         rows.iter().all(can_be_recommended).then(|| Request::new(catalogue, rows, Vec::new(), source))
     }
 
-    /// A sentence for each named lock whose table may take minutes, because it has to simulate so many renewals.
+    /// A sentence for each named lock whose table may take minutes.
     pub fn slow_locks(&self) -> Vec<String> {
         let sentence = |row: &JobRow| {
-            let (name, lease, renewal) = (&row.lock.name, row.lock.lease()?, row.lock.renewal()?);
-            (lease > renewal.saturating_mul(MANY_RENEWALS)).then(|| {
-                format!(
-                    "{name} renews every {renewal} under a lease of {lease}, so its table may take minutes"
-                )
-            })
+            Some(format!("{} {}, so its table may take minutes", row.lock.name, why_slow(row)?))
         };
         self.rows.iter().filter(|row| row.cure_of.is_none()).filter_map(sentence).collect()
     }
@@ -151,4 +150,14 @@ fn shortened_work(row: &JobRow) -> Option<String> {
     let Times { work, struck_work, .. } = Times::of(&row.job, &row.lock);
     (struck_work < work)
         .then(|| format!("work of {work} is shortened to the time in which a fault has had all its effects"))
+}
+
+/// Every renewal and every tenure of a lease is simulated. `None` unless there are many.
+fn why_slow(row: &JobRow) -> Option<String> {
+    let (lease, work) = (row.lock.lease()?, work_under(&row.job, &row.lock));
+    if let Some(renewal) = row.lock.renewal().filter(|it| lease > it.saturating_mul(MANY_RENEWALS)) {
+        return Some(format!("renews every {renewal} under a lease of {lease}"));
+    }
+    let has_many_tenures = lease > work.max(SHORTEST_TENURE).saturating_mul(MANY_TENURES);
+    has_many_tenures.then(|| format!("works for only {work} under a lease of {lease}"))
 }
