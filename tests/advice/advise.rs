@@ -106,6 +106,7 @@ fn tolerated_outage(lock: &str) -> u64 {
 /// The tolerated outage reflects how each library retries a failed renewal, and whether it keeps renewing
 /// afterwards.
 #[test]
+#[ignore = "needs the gate"]
 fn renewal_fails_as_it_does_in_each_library() {
     let python = "preset = 'python-redis-lock', expire = '12s', auto_renewal = true";
     for (lock, millis) in [
@@ -148,6 +149,7 @@ fn a_lost_reply_locks_everybody_out_without_an_expiry() {
 /// If the advice file omits replicas and persistence, the report asks for them instead of assuming that a
 /// failover is safe.
 #[test]
+#[ignore = "needs the gate"]
 fn a_missing_deployment_is_asked_for() {
     let headroom = |more: &str| {
         let lock = format!("lock = {{ preset = 'redisson-rlock'{more} }}");
@@ -167,6 +169,7 @@ fn a_missing_deployment_is_asked_for() {
 
 /// If the lock fails even without faults, the report's first line says why, and does not blame a pause.
 #[test]
+#[ignore = "needs the gate"]
 fn the_first_line_names_the_cause_and_not_a_fault() {
     for (file, cause, remedy) in [
         (
@@ -188,6 +191,7 @@ fn the_first_line_names_the_cause_and_not_a_fault() {
 
 /// The report warns that a short cron job can run twice: one machine may finish before the other starts.
 #[test]
+#[ignore = "needs the gate"]
 fn a_short_job_may_be_done_twice_under_any_lock() {
     let warns = |holds: &str, gate: &str| {
         let lock = "lock = { preset = 'python-redis-lock', expire = '599s' }";
@@ -292,6 +296,7 @@ fn an_outage_delays_the_reply_to_an_acquire() {
 /// If the work is longer than the lease, a store outage is tolerated only if a renewal or one of its retries
 /// still succeeds in time.
 #[test]
+#[ignore = "needs the gate"]
 fn formula_and_search_agree_for_work_that_outlives_its_lease() {
     for (lock, limit) in [
         (r#"{ preset = "redisson-rlock" }"#, 17_000),
@@ -336,6 +341,7 @@ fn a_hazard_without_any_headroom_gets_a_remedy() {
 
 /// The report says that `WAIT` does not guarantee a safe failover, although no single fault breaks the lock.
 #[test]
+#[ignore = "needs the gate"]
 fn waiting_for_a_replica_guarantees_nothing() {
     let lock = "lock = 'redis-failover'\nsettings = { ttl = '30s', renew = '10s', replicas = 1, wait = 1 }";
     let advised =

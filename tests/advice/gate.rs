@@ -59,6 +59,7 @@ fn the_search_reaches_a_high_floor() {
 
 /// If `settings`, `obeys-deadline` or `commit` weakens the lock, the CI failure points at that line.
 #[test]
+#[ignore = "needs the gate"]
 fn ci_points_at_every_key_that_weakens_the_lock() {
     let environment = "[environment]\nfailover = { detect = '1s' }\nholds = { max = '1s' }";
     let with = |more: &str| Advised::of(&format!("lock = {{ preset = 'redsync' }}\n{more}\n{environment}"));

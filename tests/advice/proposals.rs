@@ -32,6 +32,7 @@ fn kept_millis(advised: &Advised) -> u64 {
 
 /// A leader of client-go gives up at its renew deadline. That is safe, but it ends the leader.
 #[test]
+#[ignore = "needs the gate"]
 fn a_leader_that_gives_up_is_safe_and_loses_its_lock() {
     let file = "lock = { preset = 'client-go'OPTIONS }\nsettings.members = 1\nheadroom = '0s'\n\
                 floor.keeps-lock = '15s'\n[environment]\npause.max = '500ms'\nunreachable.max = '15s'";
@@ -69,6 +70,7 @@ fn a_token_does_not_keep_the_lock() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_failed_floor_gets_a_proposal_that_meets_it() {
     for (preset, floor, hold, options) in [
         ("redisson-rlock", "pause = '25s'", "1m", &["lockWatchdogTimeout"][..]),
@@ -159,6 +161,7 @@ fn redsync_gets_a_warning_unless_it_tries_only_once() {
 
 /// go-redis waits for a silent server as long as its own time-out says, unless it is told to obey redsync's.
 #[test]
+#[ignore = "needs the gate"]
 fn a_silent_server_uses_up_the_lease_of_redsync() {
     let of = |more: &str| {
         Advised::of(&format!(

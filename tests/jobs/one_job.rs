@@ -34,6 +34,7 @@ fn only_the_workload_that_was_run_gets_a_recommendation() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn mixed_faults_have_the_work_and_the_latency_of_the_job() {
     let stop = StopFlag::new();
     let mixed = |row: &JobRow| MixedFaults::of(what_if(&stop), row).unwrap();

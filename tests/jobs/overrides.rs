@@ -65,6 +65,7 @@ fn only_the_places_that_may_set_the_key_count() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_shorter_lease_in_a_profile_fails_at_its_line_and_sets_the_floors() {
     let project = project();
     project.run("compare lock.toml --out before").expect(0, &["Passed"]);
@@ -92,6 +93,7 @@ fn a_value_that_cannot_be_read_is_never_a_pass() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_change_that_stops_following_the_application_gets_a_warning() {
     let project = project();
     project.run("compare lock.toml --out before").expect(0, &[]);

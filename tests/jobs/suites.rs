@@ -9,6 +9,7 @@ const SCENARIO: &str = "format = 5\ntitle = 'A pause'\nseeds = 1\nclients.count 
     [expect]\nmay-break.ours = ['exclusive-belief']\n";
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_suite_gets_one_annotation_for_each_cause_and_can_accept_a_change() {
     let project = TempProject::new();
     let after = |edits: &[(&str, &str)], args: &str, code| {

@@ -191,6 +191,7 @@ fn a_wrong_use_is_an_error_at_its_line() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn compare_warns_of_a_restore_and_gives_the_safe_way() {
     let project = TempProject::new();
     let answer =

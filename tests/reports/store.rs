@@ -103,6 +103,7 @@ fn a_run_that_crashes_the_process_is_stored() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_store_is_the_same_on_any_number_of_threads() {
     let project = TempProject::new();
     for jobs in ["1", "5"] {

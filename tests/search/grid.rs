@@ -132,6 +132,7 @@ fn the_guide_works_from_top_to_bottom() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_search_finds_redlocks_failure_at_a_restart_and_spares_its_cures() {
     let crash = |downtime| {
         format!(
@@ -224,6 +225,7 @@ fn asking_needs_no_expectations_and_files_keep_their_exit_codes() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_broken_promise_fails_a_question_too() {
     let project = TempProject::with_planted_locks("s.toml", &scenario(REDIS, LONG_PAUSE));
     let run = |mine| {

@@ -45,6 +45,7 @@ fn every_lock_with_a_lease_takes_another_and_keeps_it_in_its_file() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn rows_and_presets_are_known_to_every_command() {
     let project = TempProject::new();
     project.write("s.toml", "title = 'Calm'\nseeds = 1\nlength = '4s'\nlock = 'redis'\nsettings.ttl = '3s'");

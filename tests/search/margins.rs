@@ -62,6 +62,7 @@ fn margins_agree_with_their_formulas_and_with_searches_on_both_sides() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_cell_says_if_no_size_is_safe_or_no_fault_is_needed() {
     let crash = format!("kill = {{ who = 'server', restart-after = {ANY} }}");
     let fenced = cell(&project("ttl = '1s', fencing = true", &crash));

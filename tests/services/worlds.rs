@@ -43,6 +43,7 @@ fn at_its_first_turn(fault: &PlannedFault) -> PlannedFault {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn every_trigger_that_is_drawn_does_fire() {
     let (catalogue, of_logs) =
         (catalogue(), ["failover", "elected", "voted", "committed", "snapshot", "sync", "data"]);

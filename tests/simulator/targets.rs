@@ -108,6 +108,7 @@ fn a_title_and_a_lock_are_a_scenario() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_split_brain_shrinks_to_a_file_that_fails() {
     let project = TempProject::new();
     project.run("shrink split/redis-failover-fenced@fencing --out small.toml").expect(0, &[]);

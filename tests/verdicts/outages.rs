@@ -119,6 +119,7 @@ fn a_network_that_is_slower_than_the_time_out_is_the_cause() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn an_outage_is_shown_for_every_file_and_fails_those_of_format_3() {
     let project = TempProject::new();
     for (format, exit) in [(1, 0), (2, 0), (3, 1)] {

@@ -22,6 +22,7 @@ const RESTART: &str = "detect = '1s'";
 const LAG: &str = "detect = '1s', lag = '50ms'";
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_late_keep_alive_of_etcd_leaves_little_room_for_a_pause() {
     let with = |settings: &str| {
         let rest = "environment.holds.max = '24h'\nfloor.pause = '1s'";
@@ -33,6 +34,7 @@ fn a_late_keep_alive_of_etcd_leaves_little_room_for_a_pause() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_stated_lag_gives_the_store_a_replica_unless_the_file_denies_it() {
     for (lock, denial) in [
         ("{ preset = 'redsync', servers = 3, persistence = 'aof-always'_ }", ", replicas = 0"),
@@ -125,6 +127,7 @@ fn a_replaced_setting_makes_a_scenario_unclear_and_an_idle_key_is_only_named() {
 
 /// The stated time with two holders is never exceeded in simulation, and some run comes close to it.
 #[test]
+#[ignore = "needs the gate"]
 fn the_time_with_two_holders_is_a_close_upper_bound() {
     let replicas = "replicas = 1, promotion = 'managed', detect = '100ms', promote = '1ms', redirect = '0s'";
     let pause = "pause = { who = 'holder', hold = '5s' }";

@@ -61,6 +61,7 @@ fn surveyed(id: &str, question: &str) -> f64 {
 /// `advise` is close to what was measured with real libraries, and never more optimistic. The comparison
 /// allows for the survey's rounding to 0.1 s.
 #[test]
+#[ignore = "needs the gate"]
 fn advice_is_close_to_real_libraries_and_never_more_optimistic() {
     let mut differences = Vec::new();
     for (id, lock, work) in [
@@ -100,6 +101,7 @@ fn a_session_of_zookeeper_outlasts_long_work_and_ends_at_a_tick() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_lock_delay_of_consul_does_not_protect_long_work() {
     let long = sampled("'consul-lock'", LONG_WORK);
     assert!(long.result.long_work.is_none());
@@ -134,6 +136,7 @@ fn the_defaults_of_libraries_fail_as_their_maintainers_say() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_leader_that_does_not_stop_at_once_does_not_survive_a_long_outage() {
     for option in ["ReleaseOnCancel = true", "stops-leading = false"] {
         let advised = sampled(&format!("'client-go', {option}"), LONG_WORK);

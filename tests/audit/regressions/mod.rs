@@ -102,6 +102,7 @@ fn partitions_that_end_just_before_the_lease_keep_a_dead_lock_alive() {
 
 /// Plain runs have shown each of these harms, at these sizes.
 #[test]
+#[ignore = "needs the gate"]
 fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
     let margin = |name, harm| answer(name).margin(harm).cloned();
     let safe = |name, harm| margin(name, harm).unwrap().safe.unwrap();

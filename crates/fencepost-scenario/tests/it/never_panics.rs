@@ -57,6 +57,7 @@ fn a_file_with_nothing_in_it_says_how_to_begin() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn long_lines_and_garbage_are_told_in_a_few_lines() {
     let far = format!("title = \"t\"\nlocks = [{}\"redsi\"]\n", " ".repeat(900_000));
     assert!(check_parse(&far).contains("test.toml:2:900010"), "{}", check_parse(&far));

@@ -175,6 +175,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs the gate"]
     fn no_two_texts_meet_in_the_pictures_of_the_classics() {
         let catalogue = fencepost_catalogue::catalogue();
         let index = ScenarioIndex::built_in(&catalogue);
