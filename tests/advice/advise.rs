@@ -445,3 +445,11 @@ fn without_replicas_a_failover_loses_what_is_held() {
     let (held, per_year) = (loss.held.unwrap(), loss.per_year.unwrap());
     assert!(held.abs_diff(500_000) < 1_000 && per_year.abs_diff(2_000) < 10, "{loss:?}");
 }
+
+/// `tests/audit/sessions.rs` has the same margin from the grid: the TTL, minus a third of it and half a second.
+#[test]
+fn short_work_does_not_widen_the_margin_of_a_session_of_etcd() {
+    let file = "lock = { preset = 'etcd-mutex', WithTTL = '60s' }\nenvironment.holds.max = '500ms'";
+    let safe = Advised::about(&[Hazard::Pause], file).safe_millis(Hazard::Pause);
+    assert!((39_000..=39_500).contains(&safe), "{safe} ms");
+}

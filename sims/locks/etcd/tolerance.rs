@@ -4,18 +4,40 @@ use super::EtcdSettings;
 use super::settings::SessionTiming;
 use crate::shared::lease::{LeaseTiming, Renewals};
 use crate::shared::session::session_tolerances;
-use fencepost_model::{Hazard, Span, Tolerance, ToleranceContext};
+use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = EtcdSettings::of(inputs.context.settings);
     let early = settings.longest_renewal().saturating_sub(settings.renewal());
     let mut tolerances =
         session_tolerances(&timing(&settings, inputs), settings.ttl, early, settings.heartbeat);
+    if !settings.deadline {
+        limit_pause(&mut tolerances, &LeaseTiming { hold: Span::LONGEST, ..timing(&settings, inputs) });
+    }
     let leaves_silent_server = settings.longest_renewal() + settings.command_timeout + inputs.round_trip;
     if leaves_silent_server > settings.ttl && !settings.loss_notice {
         limit_failover(&mut tolerances, settings.ttl);
     }
     tolerances
+}
+
+/// A client without a deadline uses the session of an earlier tenure without renewing it. So however short its work is, it
+/// can be paused just before a renewal is due, as in `endless_work`.
+fn limit_pause(tolerances: &mut [Tolerance], endless_work: &LeaseTiming) {
+    let limit_of = |it: &Tolerance| match it.limit {
+        ToleratedAmount::UpTo(Quantity::Span(limit)) if it.hazard == Hazard::Pause => Some(limit),
+        _ => None,
+    };
+    let all = endless_work.tolerances();
+    let Some((worst, least)) = all.iter().find_map(|it| Some((it, limit_of(it)?))) else { return };
+    for pause in tolerances {
+        if let Some(in_new_session) = limit_of(pause).filter(|limit| *limit > least) {
+            pause.limit = worst.limit;
+            pause.arithmetic = format!("{}, in the session of an earlier tenure", worst.arithmetic);
+            // A search that strikes only the first tenure finds the larger limit.
+            pause.uncounted += in_new_session.saturating_sub(least);
+        }
+    }
 }
 
 /// A new leader is of no use to a client that waits for the old one until its session is over.
