@@ -162,12 +162,11 @@ fn by_advise(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
     );
     let result = event("advise FILE", "drawn", &text, "advice");
     let row = result["hazards"].as_array().unwrap().iter().find(|row| row["axis"] == axis)?;
-    let Some(safe) = seconds(&row["safe"]) else {
-        // Without a tolerance, `advise` has to say that it lacks a figure, or that the lock fails without a fault.
-        let has_reason = result["safe"] != true && row["stands"] != "does not apply";
-        let is_missing = of_grid < setting.size.1 && !has_reason;
-        return is_missing.then(|| format!("`advise` has no tolerance: {row}"));
-    };
+    if row["stands"] == "does not apply" && of_grid < setting.size.1 {
+        return Some(format!("`advise` has no tolerance: {row}"));
+    }
+    // Any other row without a tolerance calls no size safe.
+    let safe = seconds(&row["safe"]).unwrap_or(0.0);
     let is_lax = of_grid < setting.size.1 && exceeds(safe, of_grid);
     let allowance = 2.0 * setting.retry() + 8.0 * round_trip;
     let is_comparable =
