@@ -65,8 +65,7 @@ impl Diagnostics {
     /// The file, and each error with its 1-based line.
     #[doc(hidden)]
     pub fn with_lines(&self) -> (&str, impl Iterator<Item = (usize, &Diagnostic)>) {
-        let line_at = |offset| self.text.bytes().take(offset).filter(|byte| *byte == b'\n').count() + 1;
-        (&self.path, self.entries.iter().map(move |error| (line_at(error.span.start), error)))
+        (&self.path, self.entries.iter().map(|error| (words::line_at(&self.text, error.span.start), error)))
     }
 
     /// The number of errors, including those that were counted but not kept.
