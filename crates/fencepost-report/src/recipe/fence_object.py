@@ -1,0 +1,31 @@
+"""Updates one S3 object with a fencing token in its body."""
+
+import json
+
+from botocore.exceptions import ClientError
+from interfaces import S3, FencedLock, Work
+
+
+# printed from here
+def update_order(s3: S3, lock: FencedLock, key: str, job_id: str, work: Work) -> None:
+    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+        with lock as token:
+            reply = s3.get_object(Bucket="orders", Key=key)
+            order = json.load(reply["Body"])
+            if job_id in order.get("jobs", []):
+                return  # our own write succeeded, and only the SDK's retry of it was refused
+            if order.get("fence", 0) >= token:
+                continue  # a later holder has been here
+            try:
+                order["fence"] = token  # the first write stores only the token
+                body = json.dumps(order)
+                ours = s3.put_object(Bucket="orders", Key=key, Body=body, IfMatch=reply["ETag"])
+                order["state"] = work(order["state"])
+                order["jobs"] = [job_id] + order.get("jobs", [])[:99]  # the last 100 jobs
+                body = json.dumps(order)
+                s3.put_object(Bucket="orders", Key=key, Body=body, IfMatch=ours["ETag"])
+                return
+            except ClientError as error:
+                if error.response["ResponseMetadata"]["HTTPStatusCode"] not in (409, 412):
+                    raise  # such as NoSuchKey, for an order that was deleted
+    raise RuntimeError("gave up after 5 attempts")

@@ -1,0 +1,35 @@
+"""Updates one row with a fencing token, on PostgreSQL or MySQL.
+
+MySQL counts changed rows, not matched ones. So the write raises `version`, and counts even if
+the state stays the same.
+"""
+
+from interfaces import Cursor, FencedLock, Work
+
+
+# printed from here
+# Once: ALTER TABLE orders ADD fence bigint NOT NULL DEFAULT 0
+# Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
+def update_order(db: Cursor, lock: FencedLock, order_id: int, work: Work) -> None:
+    store_token = "UPDATE orders SET fence = %s WHERE id = %s AND fence < %s"
+    write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND fence = %s"
+    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+        with lock as token:
+            try:
+                db.execute("BEGIN")
+                db.execute(store_token, [token, order_id, token])
+                is_newest = db.rowcount == 1
+                db.execute("SELECT state FROM orders WHERE id = %s", [order_id])
+                row = db.fetchone()
+                if row is None:
+                    raise LookupError("no such order")
+                if is_newest:
+                    db.execute("COMMIT")  # from now on, the row refuses earlier holders
+                    db.execute("BEGIN")
+                    db.execute(write, [work(row[0]), order_id, token])
+                    if db.rowcount == 1:  # MySQL counts changed rows, so `write` raises version
+                        db.execute("COMMIT")  # do not retry an error: it may have committed
+                        return
+            finally:
+                db.execute("ROLLBACK")  # does nothing after COMMIT
+    raise RuntimeError("gave up after 5 attempts")

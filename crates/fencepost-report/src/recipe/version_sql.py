@@ -1,0 +1,25 @@
+"""Updates one row with a version check, on PostgreSQL or MySQL."""
+
+from interfaces import Cursor, Lock, Work
+
+
+# printed from here
+# Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
+def update_order(db: Cursor, lock: Lock, order_id: int, work: Work) -> None:
+    write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND version = %s"
+    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+        with lock:
+            try:
+                db.execute("BEGIN")
+                db.execute("SELECT state, version FROM orders WHERE id = %s", [order_id])
+                row = db.fetchone()
+                if row is None:
+                    raise LookupError("no such order")
+                state, version = row
+                db.execute(write, [work(state), order_id, version])
+                if db.rowcount == 1:  # 0 if somebody else has written
+                    db.execute("COMMIT")  # do not retry if this fails: it may have committed
+                    return
+            finally:
+                db.execute("ROLLBACK")  # does nothing after COMMIT
+    raise RuntimeError("gave up after 5 attempts")
