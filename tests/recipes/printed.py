@@ -1,0 +1,54 @@
+"""Loads the recipes that fencepost prints, and checks their form."""
+
+import ast
+import inspect
+import re
+import sys
+from collections.abc import Callable
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+FOLDER = Path(__file__).resolve().parents[2] / "crates/fencepost-report/src/recipe"
+MARKER = "# printed from here\n"
+MAX_LINES = 27
+MAX_COLUMNS = 96
+
+sys.path.append(str(FOLDER))
+
+
+@dataclass(frozen=True)
+class Program:
+    """A job's function, and the statements that prepare the database for it."""
+
+    function: Callable[..., None]
+    once: tuple[str, ...] = ()
+
+
+def names() -> set[str]:
+    return {path.stem for path in FOLDER.glob("*.py")} - {"interfaces"}
+
+
+def load(name: str, driver_errors: dict[str, type[Exception]]) -> Program:
+    """Compiles a recipe. The driver's exceptions replace those of `interfaces.py`."""
+    path = FOLDER / f"{name}.py"
+    head, printed = path.read_text().split(MARKER)
+    _, *imports = ast.parse(head).body
+    assert all(isinstance(it, ast.Import | ast.ImportFrom) for it in imports), (
+        f"{name} has code that is not printed"
+    )
+    lines = printed.splitlines()
+    assert len(lines) <= MAX_LINES, f"{name} has too many lines"
+    assert max(map(len, lines)) <= MAX_COLUMNS, f"{name} has a line that is too long"
+    [definition] = ast.parse(printed).body
+    assert isinstance(definition, ast.FunctionDef), f"{name} is not one function"
+
+    scope: dict[str, Any] = {}
+    exec(compile(head + MARKER + printed, path, "exec", dont_inherit=True), scope)
+    scope.update(driver_errors)
+    once = re.findall(r"^# Once: (.+)$", printed, re.MULTILINE)
+    return Program(scope[definition.name], tuple(once))
+
+
+def parameters(program: Program) -> list[str]:
+    return list(inspect.signature(program.function).parameters)
