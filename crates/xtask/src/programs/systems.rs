@@ -1,4 +1,5 @@
 //! Installs and lints the clients in `systems`, the toy system of the tests, and the clients that `new system` writes.
+//! It does the same for the recipes that `compare` prints, and for their test in `tests/recipes`.
 
 use std::path::Path;
 use std::process::Command;
@@ -9,32 +10,39 @@ use crate::process;
 pub const TOOLS: &[&str] = &["shell", "python3", "go", "node", "npm", "javac", "mvn"];
 
 /// The folders that the installation, or the first run of a system, creates.
-pub const BUILT: [&str; 6] = [
+pub const BUILT: [&str; 7] = [
     "systems/python/.venv",
     "systems/go/bin",
     "systems/rust/bin",
     "systems/libraries/python/.venv",
     "systems/libraries/node/node_modules",
     "systems/libraries/java/target",
+    "tests/recipes/.venv",
 ];
 
 /// The other Go clients are built by their system files, if a long sweep runs them.
-const INSTALL: [&str; 2] = [
+const INSTALL: [&str; 3] = [
     "sh systems/python/install.sh",
+    "sh systems/python/install.sh tests/recipes",
     "for it in etcd etcd-mutex postgres redlock; do sh systems/go/build.sh $it || exit; done",
 ];
 
 /// Begins each check. The linters are those of the example services.
 const PRELUDE: &str = "PATH=\"$PWD/examples/services/django/.venv/bin:$PWD/examples/services/express/node_modules/.bin:$PATH\"
     starters=crates/fencepost/src/command/new/system express=examples/services/express libraries=systems/libraries
+    recipes=\"crates/fencepost-report/src/recipe tests/recipes\"
     python=\"--no-cache --config systems/python/ruff.toml systems/python $libraries/python tests/programs/real_systems tests/programs/try_program/applications $starters\"";
 
-const CHECKS: [&str; 11] = [
+const CHECKS: [&str; 14] = [
     "ruff check $python",
     "ruff format --check $python",
     "mypy --strict --cache-dir \"$1/mypy\" --python-executable systems/python/.venv/bin/python systems/python/*.py $starters/*.py",
     "sh systems/python/install.sh $libraries/python && MYPYPATH=systems/python mypy --strict \
      --cache-dir \"$1/mypy-libraries\" --python-executable $libraries/python/.venv/bin/python $libraries/python/*.py",
+    "ruff check --no-cache --config tests/recipes/ruff.toml $recipes",
+    "ruff format --check --no-cache --config tests/recipes/ruff.toml $recipes",
+    "mypy --strict --config-file tests/recipes/mypy.ini --cache-dir \"$1/mypy-recipes\" \
+     --python-executable tests/recipes/.venv/bin/python $recipes",
     "eslint --max-warnings 0 --config $express/eslint.config.js $starters/client.mjs $libraries/node/*.js",
     "sh $libraries/build.sh node && tsc --project $libraries/node --typeRoots $express/node_modules/@types",
     "cd \"$1\" && tsc --noEmit --checkJs --strict --module nodenext --target es2022 --types node \
