@@ -6,6 +6,7 @@ mod faults;
 mod files;
 mod library;
 mod presets;
+mod recipes;
 mod shipped;
 mod verify;
 

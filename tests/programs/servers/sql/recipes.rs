@@ -1,4 +1,6 @@
-//! Executes the SQL that `compare` prints, as it stands.
+//! Checks that the printed SQL accepts and refuses the same writes as the simulated gates.
+//!
+//! This runs the statements one by one. The harness in `tests/recipes` runs each recipe as a whole.
 
 use super::wire::{WireReply, log_in_counting, query, take_reply};
 use crate::real_server::RealServer;
@@ -6,20 +8,23 @@ use crate::sequences::{Choices, sequence_count};
 use fencepost_catalogue::stores::sql::Dialect;
 use fencepost_lock::{CheckResult, Resource, ResourceOperation, ResourceReply, ResourceRequest};
 use fencepost_model::{Gate, LockId, Span, Token};
-use fencepost_report::recipe::{DataStore, recipe};
-use fencepost_scenario::Cure;
 use fencepost_try::store::{ServerKind, StoreLink};
 
+const VERSION_CHECK: &str = include_str!("../../../../crates/fencepost-report/src/recipe/version_sql.py");
+const FENCE: &str = include_str!("../../../../crates/fencepost-report/src/recipe/fence_sql.py");
+
 /// The check that tutorials usually teach.
-const WRITES_ALONE: &str = "ALTER TABLE orders ADD fence bigint NOT NULL DEFAULT 0;
-    SELECT state FROM orders WHERE id = :id;
-    UPDATE orders SET state = :state, fence = :token WHERE id = :id AND fence <= :token;";
+const WRITES_ALONE: &str = r#"
+# Once: ALTER TABLE orders ADD fence bigint NOT NULL DEFAULT 0
+read = "SELECT state FROM orders WHERE id = %s"
+write = "UPDATE orders SET state = %s, fence = %s WHERE id = %s AND fence <= %s"
+"#;
 
 /// A table with counters, and the statements of one recipe.
 struct Orders {
     real: RealServer,
     dialect: Dialect,
-    admin: StoreLink,
+    link: StoreLink,
     /// The statements before the work, and those after it.
     steps: [Vec<String>; 2],
     /// The row that is in use.
@@ -28,7 +33,6 @@ struct Orders {
 
 #[derive(Clone, Copy)]
 struct Holder {
-    link: StoreLink,
     token: u64,
     state: u64,
     version: u64,
@@ -37,65 +41,67 @@ struct Holder {
 impl Orders {
     fn start(kind: ServerKind, dialect: Dialect) -> Orders {
         let mut real = RealServer::start(kind);
-        let admin = log_in_counting(&mut real, dialect, false);
-        Orders { real, dialect, admin, steps: Default::default(), id: 0 }
+        let link = log_in_counting(&mut real, dialect, false);
+        Orders { real, dialect, link, steps: Default::default(), id: 0 }
     }
 
-    /// `None` if the connection has ended, or the statement still waits.
-    fn execute(&mut self, link: StoreLink, sql: &str) -> Option<WireReply> {
-        self.real.is_open(link).then(|| self.real.send(link, &query(self.dialect, sql)))?;
-        let reply = self.real.reply(link, |bytes| take_reply(self.dialect, bytes))?;
+    fn execute(&mut self, sql: &str) -> WireReply {
+        self.real.send(self.link, &query(self.dialect, sql));
+        let reply = self.real.reply(self.link, |bytes| take_reply(self.dialect, bytes)).expect("an answer");
         assert_eq!(reply.error, None, "{sql}");
-        Some(reply)
+        reply
     }
 
+    /// Takes the statements from a recipe's `# Once:` comment and from its string literals.
     fn follow(&mut self, code: &str) {
-        let code = Vec::from_iter(code.lines().map(|line| line.split("--").next().unwrap())).join(" ");
-        let statements = code.split(';').map(str::trim).filter(|it| !it.is_empty()).map(str::to_owned);
-        let (once, mut before): (Vec<_>, Vec<_>) = statements.partition(|it| it.starts_with("ALTER"));
+        let once = code.lines().filter_map(|line| line.strip_prefix("# Once: "));
         let table = ["DROP TABLE IF EXISTS orders", "CREATE TABLE orders (id int PRIMARY KEY, state bigint)"];
-        for sql in table.into_iter().chain(once.iter().map(String::as_str)) {
-            self.execute(self.admin, sql).unwrap();
+        for sql in table.into_iter().chain(once) {
+            self.execute(sql);
         }
-        let after = before.split_off(before.iter().position(|it| it.contains(":state")).unwrap());
+        let statements = code.split('"').filter(|it| it.starts_with("SELECT ") || it.starts_with("UPDATE "));
+        let (after, before): (Vec<_>, Vec<_>) =
+            statements.map(str::to_owned).partition(|it| it.contains("SET state"));
+        assert_eq!(after.len(), 1, "{code}");
         self.steps = [before, after];
     }
 
     fn next_row(&mut self) {
         self.id += 1;
-        self.execute(self.admin, &format!("INSERT INTO orders (id, state) VALUES ({}, 0)", self.id)).unwrap();
+        self.execute(&format!("INSERT INTO orders (id, state) VALUES ({}, 0)", self.id));
     }
 
     fn counter(&mut self) -> u64 {
-        self.execute(self.admin, &format!("SELECT state FROM orders WHERE id = {}", self.id)).unwrap().row[0]
-            .parse()
-            .unwrap()
+        self.execute(&format!("SELECT state FROM orders WHERE id = {}", self.id)).row[0].parse().unwrap()
     }
 
-    /// `None` if a statement has found no row, or has no answer.
+    /// `None` if a statement has found no row.
     fn step(&mut self, step: usize, mut holder: Holder) -> Option<Holder> {
         for sql in self.steps[step].clone() {
             let values = [
-                (":id", self.id),
-                (":token", holder.token),
-                (":state", holder.state),
-                (":version", holder.version),
+                ("id =", self.id),
+                ("fence =", holder.token),
+                ("fence <", holder.token),
+                ("fence <=", holder.token),
+                ("state =", holder.state),
+                ("version =", holder.version),
             ];
-            let filled =
-                values.iter().fold(sql.clone(), |sql, (name, value)| sql.replace(name, &value.to_string()));
-            let reply = self
-                .execute(holder.link, &filled)
-                .filter(|it| it.changed_a_row || !sql.starts_with("UPDATE"))?;
-            if sql.contains("SELECT state") || sql.contains("RETURNING") {
+            let filled = values.iter().fold(sql.clone(), |sql, (column, value)| {
+                sql.replace(&format!("{column} %s"), &format!("{column} {value}"))
+            });
+            let reply = self.execute(&filled);
+            if sql.starts_with("SELECT") {
                 holder.state = reply.row.first()?.parse().unwrap();
                 holder.version = reply.row.get(1).map_or(0, |it| it.parse().unwrap());
+            } else if !reply.changed_a_row {
+                return None;
             }
         }
         Some(holder)
     }
 
-    fn read(&mut self, link: StoreLink, token: u64) -> Option<Holder> {
-        self.step(0, Holder { link, token, state: 0, version: 0 })
+    fn read(&mut self, token: u64) -> Option<Holder> {
+        self.step(0, Holder { token, state: 0, version: 0 })
     }
 
     fn add(&mut self, holder: Option<Holder>, amount: u64) -> bool {
@@ -124,11 +130,11 @@ impl Orders {
             let is_accepted = match (read, result.reply) {
                 (Some((holder, _)), _) => self.add(holder, choices.below(2)),
                 (None, ResourceReply::Read { version }) => {
-                    let holder = self.read(self.admin, token);
+                    let holder = self.read(token);
                     waiting.push((token, Some((holder, version))));
                     holder.is_some()
                 }
-                (None, _) => self.read(self.admin, token).is_some(),
+                (None, _) => self.read(token).is_some(),
             };
             if is_accepted == (result.reply == ResourceReply::Refused) {
                 return false;
@@ -142,33 +148,12 @@ impl Orders {
         let mut lost = 0;
         for order in [[0, 1], [1, 0]] {
             self.next_row();
-            let holders = [(); 2].map(|()| self.read(self.admin, next_token()));
+            let holders = [(); 2].map(|()| self.read(next_token()));
             let confirmed = order.into_iter().filter(|index| self.add(holders[*index], 1)).count() as u64;
             assert!(confirmed > 0);
             lost += confirmed - self.counter();
         }
         lost
-    }
-
-    /// The server ends the session of a holder that has read, and another holder takes over.
-    fn assert_lock_guards_its_transaction(&mut self) {
-        self.next_row();
-        let [first, rival, second] = [(); 3].map(|()| log_in_counting(&mut self.real, self.dialect, false));
-        let (own_id, kill) = match self.dialect {
-            Dialect::Postgres => ("SELECT pg_backend_pid()", "SELECT pg_terminate_backend(ID)"),
-            Dialect::Mysql => ("SELECT CONNECTION_ID()", "KILL ID"),
-        };
-        let sessions = [rival, first].map(|link| self.execute(link, own_id).unwrap().row.remove(0));
-        let paused = self.read(first, 0).unwrap();
-        assert!(self.read(rival, 0).is_none(), "a rival has to wait");
-        for session in sessions {
-            self.execute(self.admin, &kill.replace("ID", &session)).unwrap();
-            self.real.pass(Span::from_secs(1));
-        }
-        let next = self.read(second, 0);
-        assert!(!self.add(Some(paused), 1) && self.add(next, 1));
-        let last = self.read(self.admin, 0);
-        assert!(self.add(last, 1) && self.counter() == 2);
     }
 }
 
@@ -185,7 +170,7 @@ fn acquire(redis: &mut RealServer, link: StoreLink) -> u64 {
 }
 
 #[expect(clippy::disallowed_methods, reason = "a real server, outside any run")]
-fn check(mut orders: Orders, store: DataStore, session_lock: &str) {
+fn check(mut orders: Orders) {
     // Each traced server needs a thread of its own.
     let (sender, tokens) = std::sync::mpsc::sync_channel(0);
     let redis = std::thread::spawn(move || {
@@ -193,35 +178,27 @@ fn check(mut orders: Orders, store: DataStore, session_lock: &str) {
         let link = redis.connect();
         while sender.send(acquire(&mut redis, link)).is_ok() {}
     });
-    for cure in [Cure::VersionCheck, Cure::Fence] {
-        orders.follow(recipe(cure, "redis", store).unwrap());
-        assert_eq!(
-            (0..sequence_count(40)).find(|it| !orders.agrees_with(cure.gate(), *it)),
-            None,
-            "{cure:?}"
-        );
-        assert_eq!(orders.lost_updates(|| tokens.recv().unwrap()), 0, "{cure:?}");
-        assert_eq!(orders.lost_updates(|| 7), 0, "{cure:?}, with one token for two holders");
+    for (gate, code) in [(Gate::IfVersion, VERSION_CHECK), (Gate::Token, FENCE)] {
+        orders.follow(code);
+        assert_eq!((0..sequence_count(40)).find(|it| !orders.agrees_with(gate, *it)), None, "{gate:?}");
+        assert_eq!(orders.lost_updates(|| tokens.recv().unwrap()), 0, "{gate:?}");
+        assert_eq!(orders.lost_updates(|| 7), 0, "{gate:?}, with one token for two holders");
     }
     orders.follow(WRITES_ALONE);
     assert!((0..20).any(|it| !orders.agrees_with(Gate::Token, it)));
     assert_eq!(orders.lost_updates(|| tokens.recv().unwrap()), 1);
     drop(tokens);
     redis.join().unwrap();
-    for lock in [session_lock, "sql-for-update"] {
-        orders.follow(recipe(Cure::SameTransaction, lock, store).unwrap());
-        orders.assert_lock_guards_its_transaction();
-    }
 }
 
 #[test]
 #[ignore = "needs tracing, postgres, redis-server"]
-fn the_printed_sql_protects_the_data_on_postgresql() {
-    check(Orders::start(ServerKind::Postgres, Dialect::Postgres), DataStore::Postgres, "postgres-advisory");
+fn the_printed_sql_agrees_with_the_model_on_postgresql() {
+    check(Orders::start(ServerKind::Postgres, Dialect::Postgres));
 }
 
 #[test]
 #[ignore = "needs tracing, mariadbd, redis-server"]
-fn the_printed_sql_protects_the_data_on_mariadb() {
-    check(Orders::start(ServerKind::Mysql, Dialect::Mysql), DataStore::Mysql, "mysql-get-lock");
+fn the_printed_sql_agrees_with_the_model_on_mariadb() {
+    check(Orders::start(ServerKind::Mysql, Dialect::Mysql));
 }
