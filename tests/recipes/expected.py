@@ -16,6 +16,7 @@ from faults import (
     LOST_REPLY,
     MISSING,
     NONE,
+    OLD_TOKENS,
     PAUSE,
     REFUSED,
     SAME_TOKEN,
@@ -48,6 +49,7 @@ Harms = dict[Fault, set[str]]
 
 USUAL = (NONE, PAUSE, KILL, LOST_REPLY, ERROR, UNRELATED)
 NEEDS_ROW = (MISSING, DELETED)
+TOKENS = (SAME_TOKEN, OLD_TOKENS)
 DATABASE_LOCK = (SHORT_PAUSE, TIME_OUT)
 
 
@@ -89,7 +91,7 @@ KINDS = [
         {PAUSE: {LOST_UPDATE}},
         [
             Recipe("version_sql"),
-            Recipe("fence_sql", (SAME_TOKEN,)),
+            Recipe("fence_sql", TOKENS),
             Recipe("transaction_advisory", DATABASE_LOCK, product="PostgreSQL"),
             Recipe("transaction_get_lock", DATABASE_LOCK, product="MariaDB"),
             Recipe("transaction_row", DATABASE_LOCK),
@@ -100,7 +102,7 @@ KINDS = [
         (*USUAL, *NEEDS_ROW, LOST_AND_PAUSE),
         Program(plain.update_item),
         {PAUSE: {LOST_UPDATE}, LOST_AND_PAUSE: {LOST_UPDATE}, DELETED: {CAME_BACK}},
-        [Recipe("version_dynamodb"), Recipe("fence_dynamodb", (SAME_TOKEN,))],
+        [Recipe("version_dynamodb"), Recipe("fence_dynamodb", TOKENS)],
     ),
     Kind(
         UpdateObject,
@@ -112,7 +114,7 @@ KINDS = [
             UNRELATED: {LOST_UPDATE},
             DELETED: {CAME_BACK},
         },
-        [Recipe("version_object"), Recipe("fence_object", (SAME_TOKEN,))],
+        [Recipe("version_object"), Recipe("fence_object", TOKENS)],
     ),
     Kind(
         CheckThenInsert,

@@ -97,6 +97,14 @@ def pause_with_same_token(run: Run) -> None:
     pause(run)
 
 
+def old_tokens(run: Run) -> None:
+    """No attempt of the first worker gets a token above the one that is stored."""
+    run.lease.token = ATTEMPTS - 1
+    run.run_second()
+    run.lease.token = 0
+    run.run_first(Ending.GAVE_UP)
+
+
 def short_pause(run: Run) -> None:
     """The holder keeps its lock, so the second worker has to wait and then read fresh data."""
     run.strike(lambda _: run.meanwhile(run.run_second))
@@ -225,6 +233,7 @@ def can_fail(step: Step) -> bool:
 NONE = Fault("no fault", no_fault)
 PAUSE = Fault("pause", pause, anywhere)
 SAME_TOKEN = Fault("pause, same token", pause_with_same_token, anywhere)
+OLD_TOKENS = Fault("old tokens", old_tokens)
 SHORT_PAUSE = Fault("short pause", short_pause, anywhere)
 TIME_OUT = Fault("wait times out", wait_times_out, lambda step: step.name == WORK)
 KILL = Fault("kill", kill, anywhere)
