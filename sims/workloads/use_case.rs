@@ -11,6 +11,7 @@ use fencepost_sim::SimEnv;
 /// The time for which an entry of the cache is valid.
 const CACHE_LIFE: Span = Span::from_secs(1);
 const DECISIONS: u64 = 10;
+const STEPS: u64 = 2;
 
 /// A workload that simulates one [`UseCase`].
 #[derive(Clone, Copy, Debug)]
@@ -30,17 +31,26 @@ impl Workload<SimEnv> for UseCaseWorkload {
     }
 }
 
+/// The state that an owner keeps from one turn to the next.
+#[derive(Default)]
+struct Memory {
+    /// The scheduled job that was last due.
+    job: Option<u64>,
+    /// The version of the owner's own copy of the data.
+    copy: u64,
+}
+
 async fn run(use_case: UseCase, owner: Owner<SimEnv>) {
     let mode = match use_case {
         UseCase::Pool => Mode::Permit,
         UseCase::Upgrade => Mode::Shared,
         _ => Mode::Exclusive,
     };
-    let mut job = None;
+    let mut memory = Memory::default();
     for _ in 0..owner.plan().per_owner.unwrap_or(u32::MAX) {
-        match use_case {
-            UseCase::Scheduler => job = Some(wait_for_job(&owner, job).await),
-            _ => owner.think().await,
+        match use_case.is_scheduled() {
+            true => memory.job = Some(wait_for_job(&owner, memory.job).await),
+            false => owner.think().await,
         }
         if !owner.may_begin() {
             return;
@@ -49,7 +59,7 @@ async fn run(use_case: UseCase, owner: Owner<SimEnv>) {
             continue;
         }
         let (mut held, has_all) = acquire_all(&owner, mode).await;
-        let done = has_all && do_work(use_case, &owner, &mut held, job.unwrap_or(0)).await.is_ok();
+        let done = has_all && do_work(use_case, &owner, &mut held, &mut memory).await.is_ok();
         give_all_back(&owner, held, done).await;
     }
 }
@@ -60,7 +70,7 @@ async fn do_work(
     use_case: UseCase,
     owner: &Owner<SimEnv>,
     held: &mut [Guard<'_, SimEnv>],
-    job: u64,
+    memory: &mut Memory,
 ) -> Result<(), LockLost> {
     let (hold, last) = (owner.draw_hold(), held.len() - 1);
     let guard = &mut held[0];
@@ -71,7 +81,7 @@ async fn do_work(
             work(owner, guard, hold).await?;
             guard.write(message).await.map(drop)
         }
-        UseCase::FlashSale => edit(owner, guard, hold, 1).await,
+        UseCase::FlashSale | UseCase::Create => edit(owner, guard, hold, 1).await,
         UseCase::PackageManager => edit(owner, guard, hold, 2).await,
         UseCase::Document => edit(owner, guard, hold, 3).await,
         UseCase::Leader => edit(owner, guard, hold, DECISIONS).await,
@@ -79,9 +89,31 @@ async fn do_work(
             edit(owner, guard, Span(hold.0 / 2), 1).await?;
             edit(owner, &mut held[last], Span(hold.0 / 2), 1).await
         }
-        UseCase::Scheduler => {
+        UseCase::Scheduler | UseCase::Tick => {
             work(owner, guard, hold).await?;
-            update(guard, job).await
+            update(guard, memory.job.expect("a job is due")).await
+        }
+        UseCase::ResumableSteps => {
+            let steps_done = guard.read().await?;
+            for step in steps_done..(steps_done + 1).next_multiple_of(STEPS) {
+                work(owner, guard, Span(hold.0 / STEPS)).await?;
+                update(guard, step).await?;
+            }
+            Ok(())
+        }
+        UseCase::ClaimFirst => {
+            let job = guard.read().await?;
+            work(owner, guard, hold).await?;
+            guard.write(job).await?;
+            guard.charge(job).await
+        }
+        UseCase::ReadBeforeLock => {
+            work(owner, guard, hold).await?;
+            memory.copy = match guard.write(memory.copy).await {
+                Ok(version) => version,
+                Err(_) => guard.read().await?,
+            };
+            Ok(())
         }
         UseCase::CacheRefill => {
             let refills = guard.read().await?;
@@ -91,7 +123,7 @@ async fn do_work(
             work(owner, guard, hold).await?;
             update(guard, refills).await
         }
-        UseCase::Pool => work(owner, guard, hold).await,
+        UseCase::Pool | UseCase::Repeatable => work(owner, guard, hold).await,
         UseCase::Recursive if guard.enter().await.is_ok() => {
             edit(owner, guard, hold, 1).await?;
             guard.leave().await

@@ -192,6 +192,11 @@ impl WorkloadPlan {
         UseCase::of(&self.name)
     }
 
+    /// Whether owners ask when their clocks say that a job is due.
+    pub fn is_scheduled(&self) -> bool {
+        self.use_case().is_some_and(UseCase::is_scheduled)
+    }
+
     /// Whether some owners hold the lock only to read.
     pub fn has_readers(&self) -> bool {
         self.readers > 0 || self.use_case() == Some(UseCase::Downgrade)

@@ -13,6 +13,8 @@ pub const CAPACITY: &str = "capacity";
 pub const STABLE_READ: &str = "stable-read";
 /// Violated if a transfer is left half done, or if a scheduled job never runs.
 pub const COMPLETE: &str = "complete";
+/// Violated if a job was due, or was claimed, and nobody did it.
+pub const NO_SKIPPED_JOB: &str = "no-skipped-job";
 /// Violated if a newer tenure does not get a larger token.
 pub const FENCING: &str = "fencing";
 /// Violated if two successful read-modify-writes start from the same version, or if the provider
@@ -72,8 +74,8 @@ pub const OPERATION_PROPERTIES: &[&str] = &[EXCLUSIVE_EFFECT, NO_LOST_UPDATE];
 /// The properties whose violations are always shown, but fail a scenario only if its `[expect]` names them.
 pub const ON_REQUEST: [&str; 1] = [LEASE_EXPIRES];
 
-/// The properties that can be judged without a view into the servers, except `keeps-serving`: the length of this
-/// array is released. [`is_seen_by_clients`] knows them all.
+/// The properties that can be judged without a view into the servers, except `keeps-serving` and `no-skipped-job`:
+/// the length of this array is released. [`is_seen_by_clients`] knows them all.
 pub const SEEN_BY_CLIENTS: [&str; 7] =
     [EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, FENCING, NO_LOST_UPDATE, COMPLETE, PROGRESS, WELL_BEHAVED];
 
@@ -87,7 +89,7 @@ pub fn is_seen_in_real_systems(property: &str) -> bool {
 
 /// Whether the usual checker of a property needs no view into the servers.
 pub fn is_seen_by_clients(property: &str) -> bool {
-    SEEN_BY_CLIENTS.contains(&property) || property == KEEPS_SERVING
+    SEEN_BY_CLIENTS.contains(&property) || [KEEPS_SERVING, NO_SKIPPED_JOB].contains(&property)
 }
 
 /// Whether a property can be judged for a user's own servers.
@@ -114,6 +116,7 @@ pub const PROPERTIES: &[(&str, &str)] = &[
     (CAPACITY, "too many holders"),
     (STABLE_READ, "data changed under a reader"),
     (COMPLETE, "work left undone"),
+    (NO_SKIPPED_JOB, "a job was skipped"),
     (OWNERSHIP, "released by others"),
     (TRUTHFUL, "gave a false reply"),
     (PROGRESS, "stuck"),

@@ -1,7 +1,8 @@
 //! Realistic workloads, such as a flash sale, and what each violation means in their domain.
 
 use crate::property_name::{
-    CAPACITY, COMPLETE, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, NO_LOST_UPDATE, PROGRESS, plain_description,
+    CAPACITY, COMPLETE, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, NO_LOST_UPDATE, NO_SKIPPED_JOB, PROGRESS,
+    plain_description,
 };
 
 named! {
@@ -32,6 +33,18 @@ named! {
         Downgrade = "downgrade",
         /// a reader asks for the write lock while it still holds the read lock
         Upgrade = "upgrade",
+        /// owners do work that can be repeated, such as a clean-up, and change no data that a second holder could damage
+        Repeatable = "repeatable",
+        /// owners check that a record is missing, and then insert it
+        Create = "create",
+        /// a job has two steps, and an owner finishes a job that an earlier one left half done
+        ResumableSteps = "resumable-steps",
+        /// owners record a job as done, and only then call the provider
+        ClaimFirst = "claim-first",
+        /// like `scheduler`, but a job that never ran counts apart from damage to the data
+        Tick = "tick",
+        /// owners update a copy that they loaded before they had the lock, as from a cache or an old snapshot
+        ReadBeforeLock = "read-before-lock",
     }
 }
 
@@ -53,8 +66,15 @@ impl UseCase {
             (UseCase::Transfer, NO_LOST_UPDATE) => ("wrong balances", "money vanished or appeared"),
             (UseCase::Transfer, COMPLETE) => ("money vanishes", "money vanished between two accounts"),
             (UseCase::Document, NO_LOST_UPDATE) => ("lost edits", "an edit was lost"),
-            (UseCase::Scheduler, NO_LOST_UPDATE) => ("jobs run twice", "a job ran twice"),
-            (UseCase::Scheduler, COMPLETE) => ("missed jobs", "a job never ran"),
+            (UseCase::Scheduler | UseCase::Tick, NO_LOST_UPDATE) => ("jobs run twice", "a job ran twice"),
+            (UseCase::Scheduler, COMPLETE) | (UseCase::Tick, NO_SKIPPED_JOB) => {
+                ("missed jobs", "a job never ran")
+            }
+            (UseCase::Create, NO_LOST_UPDATE) => ("duplicates", "a record was inserted twice"),
+            (UseCase::ResumableSteps, NO_LOST_UPDATE) => ("repeated steps", "a step was done twice"),
+            (UseCase::ClaimFirst, NO_LOST_UPDATE) => ("repeated calls", "a call was made twice"),
+            (UseCase::ClaimFirst, NO_SKIPPED_JOB) => ("lost calls", "a claimed call was never made"),
+            (UseCase::Repeatable, EXCLUSIVE_BELIEF) => ("double work", "two clients did the work at once"),
             (UseCase::PackageManager, NO_LOST_UPDATE) => ("mixed upgrades", "two upgrades ran at once"),
             (UseCase::CacheRefill, NO_LOST_UPDATE) => ("wasted work", "work was done twice, without harm"),
             (UseCase::CacheRefill, PROGRESS) => ("empty cache", "the cache was never filled again"),
@@ -71,6 +91,21 @@ impl UseCase {
     /// Describes a violation in the words of the use case, if there is one, or else in general words.
     pub fn describe(use_case: Option<UseCase>, property: &str) -> &str {
         use_case.and_then(|it| it.loss(property)).map_or(plain_description(property), |loss| loss.sentence)
+    }
+
+    /// Whether owners ask when their clocks say that a job is due.
+    pub const fn is_scheduled(self) -> bool {
+        matches!(self, UseCase::Scheduler | UseCase::Tick)
+    }
+
+    /// Whether owners read or write the resource.
+    pub const fn touches_data(self) -> bool {
+        !matches!(self, UseCase::Pool | UseCase::Repeatable)
+    }
+
+    /// Whether each write inserts a record for its job, so that there is no row whose version could be checked.
+    pub const fn inserts(self) -> bool {
+        self.is_scheduled() || matches!(self, UseCase::Create)
     }
 
     /// Whether an owner asks for a lock that it holds already.

@@ -50,10 +50,11 @@ impl Descriptor {
     /// arrive long after the release.
     fn claims_behind_gate(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
         let mut claims = (self.claims)(context);
-        // A lock cannot stop two owners from running the same scheduled job in turn. So `no-lost-update` is
-        // only claimed if the resource rejects repeated jobs.
-        let knows_jobs = context.gate.checks_versions();
-        if context.workload.use_case() == Some(UseCase::Scheduler) && !knows_jobs {
+        // A lock cannot stop two owners from running the same scheduled job in turn, or from writing an old copy. So
+        // `no-lost-update` is only claimed if the resource rejects the second write.
+        let repeats_in_turn =
+            context.workload.is_scheduled() || context.workload.use_case() == Some(UseCase::ReadBeforeLock);
+        if repeats_in_turn && !context.gate.checks_versions() {
             claims.retain(|claim| claim.property != property_name::NO_LOST_UPDATE);
         }
         if context.workload.datagrams && !context.gate.refuses_copies() {

@@ -1,5 +1,6 @@
 //! The job that a user does under a lock. `compare`, `verify` and `advise` all take this one description.
 
+use crate::Vocabulary;
 use fencepost_model::Span;
 
 /// Each number is `None` unless the user has given it.
@@ -21,6 +22,33 @@ pub struct Job {
     pub largest_fault: Option<Span>,
     /// The number of clients that compete for the lock.
     pub clients: Option<u32>,
-    /// The name of the workload.
+    /// The name of a workload, or one of [`JOB_WORKLOADS`].
     pub workload: Option<&'static str>,
+    pub mistake: Option<Mistake>,
+}
+
+/// The names that only a job can have, each with the workload that simulates it.
+pub const JOB_WORKLOADS: [(&str, &str); 3] =
+    [("row", "register"), ("steps", "transfer"), ("call", "register")];
+
+fencepost_model::named! {
+    /// A way to use a lock that no lock survives.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+    pub enum Mistake {
+        /// the job reads its data before it has the lock, or from a cache or an old snapshot
+        ReadBeforeLock = "read-before-lock",
+        /// the job commits after it has released the lock
+        CommitAfterRelease = "commit-after-release",
+        /// some other code writes the data without this lock
+        WriterWithoutLock = "writer-without-lock",
+        /// a holder lives on, and never releases the lock
+        NeverReleases = "never-releases",
+    }
+}
+
+impl Vocabulary {
+    /// The values that [`Job::workload`] can have.
+    pub fn job_workloads(&self) -> Vec<&'static str> {
+        JOB_WORKLOADS.iter().map(|(name, _)| *name).chain(self.workloads.iter().map(|it| it.name)).collect()
+    }
 }

@@ -95,7 +95,7 @@ pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
 pub use follows::Follows;
 pub use gc_log::{GcLog, parse_gc_log};
-pub use job::Job;
+pub use job::{JOB_WORKLOADS, Job, Mistake};
 pub use parse::parse;
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use scenario::Scenario;
@@ -115,7 +115,7 @@ pub const SCENARIO_FORMAT: u32 = 6;
 #[doc(hidden)]
 pub const STRICT_FORMAT: u32 = 3;
 /// The newest value of the key `format` in an advice file.
-pub const ADVICE_FORMAT: u32 = 3;
+pub const ADVICE_FORMAT: u32 = 4;
 
 /// The locks, workloads, presets and properties that a scenario file may name.
 #[derive(Clone, Default)]

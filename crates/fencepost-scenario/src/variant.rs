@@ -3,7 +3,7 @@
 use crate::ChosenPreset;
 use fencepost_model::property_name::{self, FENCING};
 use fencepost_model::{
-    Commit, Descriptor, Features, Gate, LockKind, MachineSpec, Settings, UnusedValue, WorkloadPlan,
+    Commit, Descriptor, Features, Gate, LockKind, MachineSpec, Settings, UnusedValue, UseCase, WorkloadPlan,
 };
 
 /// A lock with its configuration, as it is tested in a scenario.
@@ -68,6 +68,24 @@ impl Variant {
     /// Whether the lock hands out permits.
     pub fn is_semaphore(&self) -> bool {
         self.features().permits.is_some()
+    }
+
+    /// A key that cannot work with this workload as it is written, and the reason; `None` if there is none.
+    #[doc(hidden)]
+    pub fn misfit(&self, use_case: Option<UseCase>) -> Option<(&'static str, &'static str)> {
+        let keeps_data = self.settings.get("data") == Some(&"here".into());
+        if use_case.is_some_and(UseCase::inserts) && self.gate == Gate::IfVersion {
+            Some(("gate", "a version check does not stop a second insert of one job; `once-per-key` does"))
+        } else if use_case == Some(UseCase::ClaimFirst) && self.provider.is_none() {
+            Some(("provider", "the workload `claim-first` has nobody to call; write `provider = \"none\"`"))
+        } else if keeps_data && self.commit.is_transaction() {
+            Some((
+                "commit",
+                "transactions are simulated only in a separate store, and not with `data = \"here\"`",
+            ))
+        } else {
+            None
+        }
     }
 
     pub(crate) fn has_tokens(&self) -> bool {

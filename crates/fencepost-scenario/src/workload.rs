@@ -82,7 +82,7 @@ fn with_overrides(
     workload
 }
 
-pub(crate) fn workload_name(
+fn workload_name(
     key: &str,
     section: &Section<'_>,
     vocabulary: &Vocabulary,

@@ -39,7 +39,7 @@ pub use plan_monitor::{ActivePlanCall, PlanMonitor};
 pub use refused::Refused;
 pub use results::event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};
 pub use results::expectation::{ConditionResult, PropertyResult, RowStatus};
-pub use results::harm::{Harm, Story, severity};
+pub use results::harm::{Harm, Story, is_two_holders, severity};
 pub use results::interval::{Interval, exact_interval};
 pub use results::replayed::{FaultRole, ReplayError, Replayed, status_of};
 pub use results::tally::{

@@ -152,8 +152,10 @@ impl FinishedRun<'_> {
             tally.is_final |= is_runaway(violation) || slows_all_runs(violation, plan, result);
             return;
         }
-        // A use case, such as a migration, can also be harmed in ways that no lock prevents.
+        // A use case, such as a migration, can also be harmed in ways that no lock prevents. Those count only for a job
+        // that has named it.
         let is_about_lock = plan.workload.use_case().is_none() || subject.features.permits.is_some();
+        let is_about_lock = is_about_lock || subject.job.workload.is_some();
         if is_about_lock || violation.standing != Standing::NotClaimed {
             for (cause, rank) in LimitCause::ranked(property, violation, plan, result) {
                 tally.add_limit(cause, rank, example);

@@ -5,7 +5,7 @@ use crate::coverage::Coverage;
 use crate::finding_name::is_covered;
 use crate::limit_cause::{ExampleRank, LimitCause};
 use fencepost_explore::ViolationSignature;
-use fencepost_model::property_name::is_operation_property;
+use fencepost_model::property_name::{COMPLETE, is_operation_property};
 use fencepost_model::{Assumption, Plan, Roster, UnclearReason, Violation};
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
@@ -55,7 +55,7 @@ impl Tally {
         let limits = self.limits.iter().filter(|(cause, _)| **cause != own_duplicate);
         let mut broken =
             limits.map(|(_, (_, example))| &example.signature.property).chain(self.examples.keys());
-        broken.any(|property| is_operation_property(property))
+        broken.any(|property| is_operation_property(property) || *property == COMPLETE)
     }
 
     /// The findings about a real system: the name, the property, the violation and its participants.

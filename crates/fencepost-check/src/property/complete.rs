@@ -3,6 +3,7 @@
 //! No lock claims this property. It is checked at the end of the run, because until then a missing update may
 //! still be in flight.
 
+use super::no_skipped_job::missed_job;
 use super::{EventSource, Property, RunEnd};
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
@@ -66,14 +67,9 @@ impl Property for Complete {
             }
         }
         if state.roster().use_case == Some(UseCase::Scheduler) {
-            let period = state.rules().period.0;
-            // Do not report the last scheduled job as missed. On a slow clock it may only become due after
-            // owners have stopped starting new work.
-            let jobs = (state.calm_tail_start().unwrap_or(end.at).0 / period).saturating_sub(1);
             self.jobs.sort_unstable();
-            if let Some(job) = (0..jobs).find(|job| self.jobs.binary_search(job).is_err()) {
-                findings.violated(state, Evidence::MissedJob { job, due: Instant((job + 1) * period) }, &[]);
-            }
+            let missed = missed_job(end, state, |job| self.jobs.binary_search(&job).is_ok());
+            missed.into_iter().for_each(|evidence| findings.violated(state, evidence, &[]));
         }
     }
 }

@@ -16,7 +16,7 @@ use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules, Tenure};
 use fencepost_model::{
     Access, Event, EventKind, Evidence, Instant, LockId, Mode, OpTag, ResourceEvent, Roster, Site, Slot,
-    TenureId, property_name,
+    TenureId, UseCase, property_name,
 };
 use std::collections::BTreeSet;
 
@@ -50,8 +50,9 @@ impl Property for ExclusiveEffect {
         property_name::EXCLUSIVE_EFFECT
     }
 
-    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
-        !rules.features.optimistic
+    fn offered(&self, rules: &Rules, roster: &Roster) -> bool {
+        // Different ticks, and different calls, may take effect in any order.
+        !rules.features.optimistic && !matches!(roster.use_case, Some(UseCase::Tick | UseCase::ClaimFirst))
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {

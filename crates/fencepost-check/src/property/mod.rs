@@ -11,6 +11,7 @@
 //! | `capacity` | more owners think that they hold a permit than there are | k-exclusion (Fischer et al. 1979) | `capacity` |
 //! | `stable-read` | data changes between two reads of a reader | Berenson et al. 1995, phenomenon P2 | `stable_read` |
 //! | `complete` | a transfer is half done, or a scheduled job never runs | atomicity | `complete` |
+//! | `no-skipped-job` | a job was due or claimed, and nobody did it | | `no_skipped_job` |
 //! | `ownership` | a tenure is ended or extended by an operation of another one | owner checks of mutexes (POSIX error-checking mutex: EPERM) | `ownership` |
 //! | `truthful` | a definite reply was not true at any instant of its call | linearizability of single replies (Herlihy and Wing 1990) | `truthful` |
 //! | `progress` | a bound is missed in the calm tail | deadlock freedom, with bounds | `progress` |
@@ -45,6 +46,7 @@ mod keeps_serving;
 mod lease_expires;
 pub mod log;
 mod no_lost_update;
+mod no_skipped_job;
 mod overlap;
 mod ownership;
 mod progress;
@@ -71,6 +73,7 @@ pub use invariant::Invariant;
 pub use keeps_serving::KeepsServing;
 pub use lease_expires::LeaseExpires;
 pub use no_lost_update::NoLostUpdate;
+pub use no_skipped_job::NoSkippedJob;
 pub use ownership::Ownership;
 pub use progress::Progress;
 pub use reentrant::Reentrant;
@@ -249,6 +252,7 @@ built_in! {
     capacity: Capacity,
     stable_read: StableRead,
     complete: Complete,
+    no_skipped_job: NoSkippedJob,
     ownership: Ownership,
     truthful: Truthful,
     progress: Progress,

@@ -6,7 +6,7 @@ use fencepost_model::property_name::{
 };
 use fencepost_model::{Span, Standing};
 use fencepost_sweep::store::{StoredJob, StoredMargin, StoredRow, StoredRun, StoredViolation};
-use fencepost_sweep::{ConditionResult, StandingKind};
+use fencepost_sweep::{ConditionResult, StandingKind, is_two_holders};
 use serde::{Deserialize, Serialize};
 use std::cmp::Reverse;
 
@@ -33,6 +33,11 @@ pub struct Cell {
     pub margin: Option<(StoredMargin, String)>,
     /// The same for each harm whose margin is known, the worst first.
     pub margins: Vec<(StoredMargin, String)>,
+    /// The margin from which two clients think that they hold the lock, and its run. `None` if they never do, if that
+    /// margin is not known, or if the search was not asked for it.
+    pub two_holders: Option<(StoredMargin, String)>,
+    /// Whether they did so in any run.
+    pub has_two_holders: bool,
     /// The longest outage in the random runs, and its seed; `None` if they have not measured it.
     pub longest_outage: Option<(Span, u64)>,
     /// The longest outage in the random runs and the search; `None` if they have not measured it.
@@ -155,9 +160,12 @@ impl Cell {
             (Harm::Fencing, &[FENCING]),
             (Harm::Exclusion, &[EXCLUSIVE_GRANT, EXCLUSIVE_BELIEF, CAPACITY]),
         ];
+        let case = |story: Story| format!("{}/{}@{}", row.of.called, row.head.variant, story.word());
         let margin = row.search.as_ref().and_then(|search| search.margin.clone());
-        let margin =
-            margin.map(|it| (it, format!("{}/{}@{}", row.of.called, row.head.variant, Story::Margin.word())));
+        let margin = margin.map(|it| (it, case(Story::Margin)));
+        let two_holders = row.search.as_ref().and_then(|search| search.two_holders.clone());
+        let in_search = row.search.iter().flat_map(|search| &search.found).map(|it| &it.property);
+        let in_random_runs = row.properties.iter().filter(|it| it.broken > 0).map(|it| &it.property);
         let margins = row.search.iter().flat_map(|search| &search.margins);
         let mut margins = Vec::from_iter(margins.map(|it| (it.clone(), row.story(it.harm()))));
         // Up to format 5, a stored run has only the margin of the harm that begins first.
@@ -175,6 +183,8 @@ impl Cell {
             sized: harms.sized,
             margin,
             margins,
+            two_holders: two_holders.map(|it| (it, case(Story::TwoHolders))),
+            has_two_holders: in_search.chain(in_random_runs).any(|property| is_two_holders(property)),
             longest_outage: harms.longest_outage.map(|(outage, Reverse(seed))| (outage, seed)),
             spared: spared.map(|fault| fault.word.clone()).collect(),
         }

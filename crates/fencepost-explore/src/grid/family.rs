@@ -20,6 +20,8 @@ fencepost_model::named! {
         LateWrite = "late write",
         /// a clock is wrong
         Skew = "clock skew",
+        /// a clock runs fast or slow
+        Drift = "clock drift",
         /// a holder or a server stops for a while
         Pause = "pause",
         /// any other fault, or several kinds together
@@ -28,6 +30,9 @@ fencepost_model::named! {
 }
 
 impl FaultFamily {
+    /// The only scenario of the family `Drift`. In other suites a drift counts as clock skew, which their JSON relies on.
+    pub const DRIFT_SCENARIO: &str = "job-drift";
+
     /// Its name in a job file.
     pub fn key(self) -> String {
         self.word().replace(' ', "-")
@@ -52,6 +57,9 @@ impl FaultFamily {
         match Vec::from_iter(families)[..] {
             [] => FaultFamily::None,
             [FaultFamily::Partition] if cuts_off_data => FaultFamily::LateWrite,
+            [FaultFamily::Skew] if table.columns[index].scenario.id == FaultFamily::DRIFT_SCENARIO => {
+                FaultFamily::Drift
+            }
             [only] => only,
             _ => FaultFamily::Other,
         }

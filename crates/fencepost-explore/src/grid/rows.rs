@@ -27,11 +27,13 @@ pub struct GridSearchOptions<'a> {
     pub partition: Option<Partition>,
     /// Detects lock code that hangs; `None` if nothing does.
     pub monitor: Option<&'a PlanMonitor>,
+    /// The variants that also get the margin of [`Story::TwoHolders`].
+    pub with_two_holders: &'a [String],
 }
 
 impl GridSearchOptions<'_> {
     pub fn new(threads: usize, runtime: Runtime) -> Self {
-        GridSearchOptions { threads, runtime, partition: None, monitor: None }
+        GridSearchOptions { threads, runtime, partition: None, monitor: None, with_two_holders: &[] }
     }
 }
 
@@ -72,12 +74,17 @@ pub fn search_rows(
         }
         passed.get(row).into_iter().for_each(|passed| engine.skip_seeds(passed));
         let mut search = RowSearch::run(&target, engine);
-        let is_whole = !stop.is_raised();
         let failed = |harm| swept.iter().flat_map(move |it| first_seed_with(harm, &it.rows[*row]));
         let limits = search.limits(failed);
+        let is_asked = options.with_two_holders.contains(&variant.name);
+        let two_holders = is_asked.then(|| search.two_holders(failed(Harm::Exclusion))?.margin).flatten();
+        let is_whole = !stop.is_raised();
         on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
         let store_in = |store| stored(catalogue, (&search, &limits), &target, &chosen.called, store);
-        let stored = store.filter(|_| is_whole).map(store_in).transpose()?;
+        let mut stored = store.filter(|_| is_whole).map(store_in).transpose()?;
+        if let Some(stored) = &mut stored {
+            stored.two_holders = two_holders;
+        }
         let worst = WorstRuns {
             damage: limits.iter().find(|it| it.harm == Harm::Data).map(|it| it.found.plan.clone()),
             outage: search.longest_outage.clone(),
@@ -150,6 +157,10 @@ pub(crate) fn story_plan(
         Story::Harm(harm) => {
             let limits = search.limits(|asked| if asked == harm { further.clone() } else { 0..0 });
             search.story(harm, limits.iter().find(|limit| limit.harm == harm))
+        }
+        Story::TwoHolders => {
+            search.limits(|_| []);
+            search.two_holders(further).map(|limit| limit.found)
         }
         _ => {
             let mut limits = search.limits(|_| []);

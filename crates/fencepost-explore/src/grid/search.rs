@@ -3,10 +3,12 @@
 use super::margin::stored_margin;
 use super::{Harm, severity};
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
-use crate::tolerance::{Answer, Limit, Precision, Question, Search, Sizes, broken_in, remove_clients};
+use crate::tolerance::{
+    Answer, Limit, Precision, Question, Search, Sizes, Wanted, broken_in, remove_clients,
+};
 use fencepost_model::{Plan, Span};
 use fencepost_sweep::store::StoredMargin;
-use fencepost_sweep::{Crash, StandingKind, catch_panic};
+use fencepost_sweep::{Crash, StandingKind, catch_panic, is_two_holders};
 use std::sync::Arc;
 
 /// The result of searching one scenario variant with the sizes that its file gives.
@@ -65,12 +67,21 @@ impl<'r, 'a> RowSearch<'r, 'a> {
 
     /// Asks for the margin of a harm; `None` if it is not done. `seeds` are tried if the search has not found it.
     pub fn limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
+        self.limit_of(&|property| Harm::of_property(property) == harm, seeds)
+    }
+
+    /// The margin from which two clients think that they hold the lock; `None` if they never do.
+    pub fn two_holders(&mut self, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
+        self.limit_of(&is_two_holders, seeds)
+    }
+
+    /// The wanted properties all do one harm.
+    fn limit_of(&mut self, is_wanted: Wanted<'_>, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
         if self.findings.has_fatal_run() || self.findings.first_crash.is_some() {
             return None;
         }
-        let is_wanted = |property: &str| Harm::of_property(property) == harm;
         let question = Question {
-            harm: &is_wanted,
+            harm: is_wanted,
             sizes: Sizes::Written,
             precision: Precision::TwoDigits,
             marks: &[],
@@ -92,6 +103,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         let found = trimmed(self.target, &FoundViolation::of(limit.property, limit.run.clone()));
         let mut margin = stored_margin(self.target, &limit, &found);
         margin.runs = self.search.runs() - runs;
+        let harm = Harm::of_property(limit.property);
         let is_vouched_for = margin.safe.is_none() || answer.doubt.is_none();
         Some(HarmLimit { margin: is_vouched_for.then_some(margin), found, harm, limit })
     }

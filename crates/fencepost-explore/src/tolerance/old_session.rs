@@ -9,7 +9,7 @@ use super::stage::Speed;
 use super::starts::Turn;
 use super::tenures::{Rivals, Tenure, Work, record_with_run};
 use crate::search::named_in_order;
-use fencepost_model::{Span, UseCase};
+use fencepost_model::Span;
 use fencepost_sim::{FaultPlaceKind, RunResult};
 
 /// The number of halvings that find the renewal, to a thousandth of the lease.
@@ -19,7 +19,7 @@ const HALVINGS: u32 = 10;
 /// `None` if no session outlives a tenure.
 pub(super) fn before_renewal(runner: &mut Runner<'_>) -> Result<Option<Tenure>, String> {
     let plan = &runner.stage.written;
-    let is_scheduler = plan.workload.use_case() == Some(UseCase::Scheduler);
+    let is_scheduler = plan.workload.is_scheduled();
     if !runner.target.variant.features().keep_alive || plan.workload.per_owner == Some(1) || is_scheduler {
         return Ok(None);
     }

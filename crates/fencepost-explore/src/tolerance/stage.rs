@@ -3,7 +3,7 @@
 use super::ends::exchange;
 use super::faults::{duration, is_crash};
 use crate::search::{SearchTarget, names_any_client};
-use fencepost_model::{Distribution, Fault, Placement, Plan, PlannedFault, Span, UseCase};
+use fencepost_model::{Distribution, Fault, Placement, Plan, PlannedFault, Span};
 use std::collections::BTreeSet;
 
 /// The number of owners in a crowd, beside those that a fault names or the lock admits at once.
@@ -74,7 +74,7 @@ impl Stage {
         // A fault that waits for the 20th grant needs the whole run.
         let least_length = awaited.map_or(Span::ZERO, |_| self.written.length);
         // When a scheduler asks, and how long, is what is being tested.
-        if plan.workload.use_case() == Some(UseCase::Scheduler) {
+        if plan.workload.is_scheduled() {
             self.thin_out(plan);
             return Cast::Crowd { tenures, least_length };
         }

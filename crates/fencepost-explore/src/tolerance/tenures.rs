@@ -8,9 +8,7 @@ use super::stage::{Cast, Speed};
 use super::starts::{Action, Actor, Phase, Start, Turn};
 use super::{DRAWN_AS, Sizes, old_session};
 use crate::search::names_any_client;
-use fencepost_model::{
-    Distribution, EventKind, Instant, Plan, PlannedFault, PointKind, Span, TenureEvent, UseCase,
-};
+use fencepost_model::{Distribution, EventKind, Instant, Plan, PlannedFault, PointKind, Span, TenureEvent};
 use fencepost_sim::RunResult;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -329,7 +327,7 @@ fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
     let fixed = faults.fixed_in(&plan, &series);
     speed.apply_to(&mut plan);
     let workload = &mut plan.workload;
-    if workload.use_case() != Some(UseCase::Scheduler) && rivals != Rivals::Crowd {
+    if !workload.is_scheduled() && rivals != Rivals::Crowd {
         workload.think = Distribution::constant(workload.think.min());
     }
     workload.hold = match work {

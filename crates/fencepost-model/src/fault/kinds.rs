@@ -282,7 +282,8 @@ faults! {
     }
     noun: "restore", summary: "servers go back to the last backup",
     harms: "fences, whose tokens come again; holders, whose locks vanish; locks without an expiry, which return",
-    cure: "raise the tokens, and keep the servers down for one lease",
+    cure: "raise the tokens, and keep the servers down for one lease. For etcd, that is `etcdutl snapshot restore \
+        --bump-revision N --mark-compacted`. Consul and ZooKeeper have no such option",
     example: "fencepost run restore-repeats-tokens",
     hits: Server, ends: Restarted, impact: Unclaimed, shown_as: TextAndEvents,
     needs: Some("a model that stores its locks, and a `backup` before it"), exceeds: Some(DataIsKept),

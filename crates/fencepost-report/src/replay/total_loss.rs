@@ -31,7 +31,11 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
         UseCase::PackageManager => overwritten("upgrade step"),
         UseCase::Leader => overwritten("decision"),
         UseCase::Queue => repeated("message", "processed"),
-        UseCase::Scheduler => repeated("job", "ran"),
+        UseCase::Scheduler | UseCase::Tick => repeated("job", "ran"),
+        UseCase::Create => repeated("record", "inserted"),
+        UseCase::ResumableSteps => repeated("step", "did"),
+        UseCase::ReadBeforeLock => overwritten("update"),
+        UseCase::Repeatable | UseCase::ClaimFirst => None,
         UseCase::CacheRefill => repeated("cache value", "computed"),
         UseCase::Pool | UseCase::Recursive | UseCase::Downgrade | UseCase::Upgrade => None,
     };

@@ -25,6 +25,9 @@ pub(super) fn sentence(property: &str, evidence: &Evidence, roster: &Roster) -> 
             roster.owner(*owner),
             at.in_seconds()
         ),
+        Evidence::MissedJob { job, due } if roster.use_case == Some(UseCase::ClaimFirst) => {
+            format!("job {job} was claimed at {}, and its call was never made", due.in_seconds())
+        }
         Evidence::MissedJob { job, due } => {
             format!("job {job} was due at {}, and nobody finished it", due.in_seconds())
         }
@@ -38,7 +41,9 @@ fn done_twice(use_case: UseCase, lock: &str, version: u64) -> Option<String> {
         UseCase::FlashSale => format!("sold item {version}, and the stock went down by only one"),
         UseCase::Transfer => format!("started from the same balance of `{lock}`, so one booking is missing"),
         UseCase::Document => format!("saved their own changes to revision {version}"),
-        UseCase::Scheduler => format!("ran job {version}"),
+        UseCase::Scheduler | UseCase::Tick => format!("ran job {version}"),
+        UseCase::Create => format!("inserted record {version}"),
+        UseCase::ResumableSteps => format!("did step {version}"),
         UseCase::PackageManager => format!("replaced version {version} of the list of packages"),
         UseCase::CacheRefill => "computed the same cache entry".to_owned(),
         UseCase::Leader => format!("made decision {version}"),

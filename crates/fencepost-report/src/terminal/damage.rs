@@ -2,8 +2,8 @@
 
 use fencepost_model::property_name::{
     AVAILABLE, BOUNDED_HOLD, CAPACITY, COMPLETE, DEADLOCK_FREE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT,
-    EXCLUSIVE_GRANT, FAIR, FENCING, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, NO_LOST_UPDATE, OWNERSHIP,
-    PROGRESS, REENTRANT, STABLE_READ, TRUTHFUL, USABLE_LEASE, WELL_BEHAVED,
+    EXCLUSIVE_GRANT, FAIR, FENCING, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, NO_LOST_UPDATE,
+    NO_SKIPPED_JOB, OWNERSHIP, PROGRESS, REENTRANT, STABLE_READ, TRUTHFUL, USABLE_LEASE, WELL_BEHAVED,
 };
 use fencepost_model::{Evidence, Site, UseCase};
 use fencepost_sweep::{PropertyTally, Row};
@@ -14,6 +14,7 @@ const DAMAGE: &[(&str, &str)] = &[
     (WELL_BEHAVED, "code fails"),
     (NO_LOST_UPDATE, "lost updates"),
     (COMPLETE, "work undone"),
+    (NO_SKIPPED_JOB, "skipped jobs"),
     (EXCLUSIVE_EFFECT, "late writes"),
     (STABLE_READ, "torn reads"),
     (CAPACITY, "over capacity"),

@@ -5,7 +5,7 @@ use super::{
     Advice, Environment, HoldFigures, LeastTolerance, TimeSample, environment, floor, key_lines, replicas,
 };
 use crate::section::{Section, in_file_order, table_of};
-use crate::{Diagnostics, Job, Vocabulary, keys, toml_text, unused, variants, words, workload};
+use crate::{Diagnostics, Job, Mistake, Vocabulary, keys, toml_text, unused, variants, words};
 use fencepost_model::{Quantity, Span, UseCase};
 use std::collections::BTreeMap;
 use toml::de::DeTable;
@@ -88,7 +88,8 @@ pub fn parse_job(
     let job = Job {
         work: environment.holds.as_ref().map(|it| it.sample.max),
         latency: environment.round_trip.as_ref().map(|it| Span(it.max.0 / 2)),
-        workload: workload::workload_name("workload", &top, vocabulary, errors),
+        workload: workload(&top, vocabulary, errors),
+        mistake: mistake(&top, errors),
         obeys_deadline: top.flag("obeys-deadline", errors).unwrap_or(false),
         ..numbers
     };
@@ -105,6 +106,17 @@ pub fn parse_job(
     }
     assert!(!locks.is_empty(), "a file without a lock has an error");
     Ok(JobFile { locks, job, lines: shared.lines })
+}
+
+fn workload(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<&'static str> {
+    let names = vocabulary.job_workloads();
+    let word = top.word("workload", errors)?;
+    word.find(&names, |name| name, "unknown-workload", "the workloads are", errors).copied()
+}
+
+fn mistake(top: &Section<'_>, errors: &mut Diagnostics) -> Option<Mistake> {
+    let word = top.word("mistake", errors)?;
+    word.find(Mistake::ALL, |(_, name, _)| name, "unknown-mistake", "the mistakes are", errors).map(|it| it.0)
 }
 
 fn numbers(section: &Section<'_>, errors: &mut Diagnostics) -> Job {

@@ -27,9 +27,15 @@ pub const ADVICE: TableSpec = TableSpec {
         COMMIT_OF_LOCK,
         key(
             "workload",
-            Word(WordKind::Workload),
+            Word(WordKind::JobWorkload),
+            "row",
+            "what the job does: `row`, `repeatable`, `create`, `steps`, `call`, `tick`, `leader`, or any other workload",
+        ),
+        key(
+            "mistake",
+            Word(WordKind::Mistake),
             ABSENT,
-            "what the lock is for, such as `flash-sale`; only `register` gets a recommendation",
+            "a mistake in the use of the lock that your code makes",
         ),
         key(
             "obeys-deadline",

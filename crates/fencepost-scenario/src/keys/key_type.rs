@@ -73,6 +73,8 @@ pub enum WordKind {
     /// A list of variants that several scenarios share.
     LockList,
     Workload,
+    JobWorkload,
+    Mistake,
     Property,
     /// A check at the resource.
     Gate,
@@ -115,7 +117,10 @@ impl WordKind {
             WordKind::Variant => "a variant",
             WordKind::Server => "a server, such as `node-1`",
             WordKind::LockList => "a list of locks",
-            WordKind::Workload => "a workload",
+            WordKind::Workload | WordKind::JobWorkload => "a workload",
+            WordKind::Mistake => {
+                "`read-before-lock`, `commit-after-release`, `writer-without-lock` or `never-releases`"
+            }
             WordKind::Property => "a property",
             WordKind::Gate => "a gate",
             WordKind::ProviderGate => "a gate, but for `if-version` and `same-transaction`",
@@ -157,6 +162,8 @@ impl WordKind {
             WordKind::Lock => vocabulary.systems.iter().map(|system| system.name).collect(),
             WordKind::LockList => vocabulary.lock_lists.iter().map(|list| list.name).collect(),
             WordKind::Workload => vocabulary.workloads.iter().map(|workload| workload.name).collect(),
+            WordKind::JobWorkload => vocabulary.job_workloads(),
+            WordKind::Mistake => crate::Mistake::ALL.iter().map(|(_, word, _)| *word).collect(),
             WordKind::Property => vocabulary.properties.clone(),
             WordKind::Gate => Gate::ALL.iter().map(|(_, word, _)| *word).collect(),
             WordKind::ProviderGate => {
@@ -318,6 +325,7 @@ impl WordKind {
             | WordKind::Gate
             | WordKind::ProviderGate
             | WordKind::Commit
+            | WordKind::Mistake
             | WordKind::Transport => known
                 .iter()
                 .copied()

@@ -9,7 +9,7 @@ use crate::document::Document;
 use crate::draft::{FaultDraft, Timing};
 use crate::draw_fault::FaultDraws;
 use crate::{Scenario, Variant, Vocabulary};
-use fencepost_model::{UnusedValue, UseCase};
+use fencepost_model::UnusedValue;
 use std::collections::BTreeSet;
 
 /// The unused options and settings of a variant. `line_of` finds the line on which the file states a setting.
@@ -102,9 +102,9 @@ fn of_work(scenario: &Scenario, variant: &Variant, file: Document<'_>) -> Vec<Un
         (key, line.or_else(|| file.line(&["workload", key])))
     };
     let of_variant = |key: &'static str| (key, file.line(&["variant", &variant.name, key]));
-    let touches_no_data = work.use_case() == Some(UseCase::Pool) && !work.has_readers();
+    let touches_no_data = work.use_case().is_some_and(|it| !it.touches_data()) && !work.has_readers();
     let has_bounds = (variant.descriptor.bounds)(&variant.settings).is_some();
-    let no_data = "the workload `pool` reads and writes nothing";
+    let no_data = &format!("the workload `{}` reads and writes nothing", work.name);
     let rules = [
         (work.takes < 2, of_workload("ordered"), "no owner `takes` several locks"),
         (
@@ -122,9 +122,13 @@ fn of_work(scenario: &Scenario, variant: &Variant, file: Document<'_>) -> Vec<Un
         ),
     ];
     let applying = rules.into_iter().filter(|(applies, ..)| *applies);
-    applying
-        .filter_map(|(_, (key, line), why)| Some(UnusedValue::without_effect(key, why).at_line(line?)))
-        .collect()
+    let idle = applying
+        .filter_map(|(_, (key, line), why)| Some(UnusedValue::without_effect(key, why).at_line(line?)));
+    let misfit = variant.misfit(work.use_case()).map(|(key, why)| {
+        let unused = UnusedValue::not_as_given(key, why);
+        of_variant(key).1.into_iter().fold(unused, UnusedValue::at_line)
+    });
+    idle.chain(misfit).collect()
 }
 
 /// Adds the kind of lock that a fault needs to a sentence; `None` if any lock will do.

@@ -3,7 +3,7 @@
 use fencepost_model::property_name;
 use fencepost_model::property_name::{
     CAPACITY, COMPLETE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, FENCING, NO_LOST_UPDATE,
-    OWNERSHIP, STABLE_READ,
+    NO_SKIPPED_JOB, OWNERSHIP, STABLE_READ,
 };
 use serde::Serialize;
 
@@ -23,11 +23,13 @@ fencepost_model::named! {
         Progress = "progress",
         /// the lock's code failed, gave a false reply, or broke a rule of its own
         Other = "other",
+        /// a job was due or claimed, and nobody did it
+        Skipped = "skipped",
     }
 }
 
-/// The properties behind `data`, `fencing` and `exclusion`, with the most telling one first.
-const PROPERTIES: [(&str, Harm); 9] = [
+/// The properties behind `data`, `fencing`, `exclusion` and `skipped`, with the most telling one first.
+const PROPERTIES: [(&str, Harm); 10] = [
     (NO_LOST_UPDATE, Harm::Data),
     (COMPLETE, Harm::Data),
     (EXCLUSIVE_EFFECT, Harm::Data),
@@ -37,6 +39,7 @@ const PROPERTIES: [(&str, Harm); 9] = [
     (EXCLUSIVE_GRANT, Harm::Exclusion),
     (EXCLUSIVE_BELIEF, Harm::Exclusion),
     (OWNERSHIP, Harm::Exclusion),
+    (NO_SKIPPED_JOB, Harm::Skipped),
 ];
 
 /// Properties that require something to happen in time. All others are safety properties.
@@ -76,6 +79,12 @@ impl Harm {
     }
 }
 
+/// Whether a violation of this property means that too many clients think that they hold the lock.
+#[doc(hidden)]
+pub fn is_two_holders(property: &str) -> bool {
+    [EXCLUSIVE_BELIEF, CAPACITY].contains(&property)
+}
+
 /// A key that sorts violations from worst to mildest. Within one harm, those inside the claims come first.
 pub fn severity(property: &str, is_inside_claims: bool) -> impl Ord + use<> {
     let rank = PROPERTIES.iter().position(|(name, _)| *name == property);
@@ -90,19 +99,24 @@ pub enum Story {
     Harm(Harm),
     /// The run that fails just beyond the margin.
     Margin,
+    /// The run just beyond the margin from which too many clients think that they hold the lock. `exclusion` can begin
+    /// sooner, with a second grant after the first holder has stopped.
+    TwoHolders,
 }
 
 impl Story {
     /// `None` if the id has a seed.
     pub fn of_case(case: &str) -> Option<Story> {
-        let is_margin = case.rsplit_once('@')?.1 == Story::Margin.word();
-        Harm::of_case(case).map(Story::Harm).or(is_margin.then_some(Story::Margin))
+        let word = case.rsplit_once('@')?.1;
+        let others = [Story::Margin, Story::TwoHolders];
+        Harm::of(word).map(Story::Harm).or(others.into_iter().find(|it| it.word() == word))
     }
 
     pub const fn word(self) -> &'static str {
         match self {
             Story::Harm(harm) => harm.word(),
             Story::Margin => "margin",
+            Story::TwoHolders => "two-holders",
         }
     }
 }

@@ -34,6 +34,10 @@ pub struct StoredSearch {
     /// The margin of each harm that was done, the worst first. Empty up to format 5.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub margins: Vec<StoredMargin>,
+    /// The margin from which two clients think that they hold the lock. `None` if they never do, if that margin is not
+    /// known, or if nobody has asked for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub two_holders: Option<StoredMargin>,
     /// The longest outage in any of its runs. `None` up to format 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub longest_outage: Option<Span>,

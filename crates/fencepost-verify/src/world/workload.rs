@@ -26,7 +26,8 @@ pub(super) const STATUS_CALLS: &str = "status-calls";
 pub(super) fn plain(subject: &Subject, vocabulary: &Vocabulary) -> WorkloadPlan {
     let fitting = subject.features.permits.map(|_| UseCase::Pool);
     let name = vocabulary.workloads.iter().map(|it| it.name).find(|name| UseCase::of(name) == fitting);
-    WorkloadPlan { name: name.unwrap_or_default().to_owned(), ..WorkloadPlan::default() }
+    let name = subject.job.workload.or(name).unwrap_or_default();
+    WorkloadPlan { name: name.to_owned(), ..WorkloadPlan::default() }
 }
 
 pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> WorkloadPlan {
@@ -59,6 +60,10 @@ pub(super) fn draw(frame: &Frame<'_>, vocabulary: &Vocabulary) -> WorkloadPlan {
     if subject.features.shared && !dice.one_in(3) {
         work.readers = dice.pick(&[200_000, 500_000, 800_000]);
     }
+    // A job that names its workload has one lock.
+    if let Some(name) = subject.job.workload {
+        return WorkloadPlan { name: name.to_owned(), ..work };
+    }
     if dice.one_in(4) {
         (work.takes, work.locks) = (dice.pick(&[1, 2]), dice.pick(&NAMES).map(str::to_owned).into());
         // Owners that take locks in different orders deadlock with any lock.
@@ -80,6 +85,9 @@ fn draw_use(Frame { dice, subject, .. }: &Frame<'_>, vocabulary: &Vocabulary) ->
         Some(UseCase::Downgrade) => 6 * usize::from(features.shared),
         // Two readers that both ask to write deadlock with any lock.
         Some(UseCase::Upgrade) => 0,
+        // These ask nothing of a lock that the others do not.
+        Some(UseCase::Repeatable | UseCase::Create | UseCase::ResumableSteps) => 0,
+        Some(UseCase::ClaimFirst | UseCase::Tick | UseCase::ReadBeforeLock) => 0,
         Some(_) => 1,
         None if [IN_STEP, STATUS_CALLS].contains(&name) => 0,
         None => 8,
