@@ -93,6 +93,10 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         Ok(Acquired::Granted(Grant::new(proof, Lease::until(until), Some(Token(token)))))
     }
 
+    fn is_too_slow(&self, sent_at: Mono) -> bool {
+        self.settings.grant_timeout.is_some_and(|limit| self.env.mono() > sent_at + limit)
+    }
+
     async fn try_acquire(&self, ask: &AcquireRequest) -> Attempt {
         let tenure = match self.log.begin_command(Purpose::Acquire, ask.wait_until).await {
             Reply::Done(pending) => Rc::new(pending),
@@ -105,6 +109,9 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
         let called = self.log.call(Purpose::Acquire, &tenure, None, command, ask.wait_until).await;
         let proof = RaftProof { lock: ask.name.clone(), tenure, holds: Cell::new(1) };
         match called {
+            Reply::Done(CommandOutcome::Done(RaftOutcome::Granted { .. })) if self.is_too_slow(sent_at) => {
+                self.wait(ask, proof, clean_up).await
+            }
             Reply::Done(CommandOutcome::Done(RaftOutcome::Granted { token })) => {
                 self.granted(proof, token, sent_at, clean_up)
             }
@@ -137,6 +144,8 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
             let until = ask.wait_until.max(sent_at + self.settings.command_timeout);
             let command = RaftCommand::Extend { lock: ask.name.clone(), tenure: proof.tenure.name() };
             match self.call(Purpose::Acquire, command, until).await {
+                Reply::Done(CommandOutcome::Done(RaftOutcome::Granted { .. }))
+                    if self.is_too_slow(sent_at) => {}
                 Reply::Done(CommandOutcome::Done(RaftOutcome::Granted { token })) => break (sent_at, token),
                 Reply::Done(CommandOutcome::Done(RaftOutcome::Queued)) => {}
                 Reply::Done(_) => return Err(Refusal::TimedOut),

@@ -62,6 +62,9 @@ settings! {
         snapshot_every: u64 = 200, number(4, 1_000_000);
         /// time-out of one server, after which the next one is asked
         command_timeout: Span = Span::from_secs(1), TIMEOUT;
+        /// time after which a grant is too slow to use, and is renewed first; `0s` for no limit, which `compare`
+        /// replaces by `command-timeout`
+        grant_timeout: Option<Span> = None, PART_OF_LEASE;
         /// time-out of a call other than acquire; after it, nobody knows whether it was executed
         call_timeout: Span = Span::from_secs(3), TIMEOUT;
         /// shortest pause between two attempts
