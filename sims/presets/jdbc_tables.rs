@@ -16,7 +16,7 @@ pub(super) const SHEDLOCK: Preset = Preset {
         /// length of the lease, in milliseconds if it has no unit; the library has no default, and this is the example in its README
         "lockAtMostFor" = Span::from_secs(600), TIME => "ttl = lockAtMostFor";
         /// shortest time for which the lock is kept, in milliseconds if it has no unit
-        "lockAtLeastFor" = Span::ZERO, TIME => "nothing, because it only delays the next holder";
+        "lockAtLeastFor" = Span::ZERO, TIME => "min-hold = lockAtLeastFor";
         /// whether the database's clock decides the expiry
         "usingDbTime" = false, FLAG => "clock = server, or else client";
         /// whether this wrapper renews the lease
@@ -107,6 +107,7 @@ fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("clock", if options.flag("usingDbTime") { "server" } else { "client" }.into()),
         ("renew", if renews { Span(ttl.0 / 2) } else { Span::ZERO }.into()),
         ("renew-checks-clock", renews.into()),
+        ("min-hold", options.span("lockAtLeastFor").into()),
     ];
     lease(options, "lockAtMostFor", Span(ttl.0 / 100), settings)
 }

@@ -10,6 +10,7 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let mut claims = vec![always(WELL_BEHAVED)];
     if setup.shares_sessions() {
         claims.extend(owner_claims(&[], context));
+        setup.server.limit_claims(&mut claims);
         return claims;
     }
     // With a standby, assume that no failover loses a lock. Session locks live in memory, so even a
@@ -30,5 +31,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
         claims.retain(|claim| !is_operation_property(claim.property));
         claims.extend([EXCLUSIVE_EFFECT, NO_LOST_UPDATE].map(always));
     }
+    setup.server.limit_claims(&mut claims);
     claims
 }

@@ -12,7 +12,7 @@ use fencepost_lock::{
     AcquireRequest, Acquired, DataAccess, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply,
     ResourceRequest,
 };
-use fencepost_model::{Digest, Gate, Mode, Mono, Refusal, Site, Span};
+use fencepost_model::{Digest, Mode, Mono, Refusal, Site, Span};
 use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::hash::{Hash, Hasher};
@@ -27,7 +27,15 @@ pub(super) struct SessionLock {
     kind: SqlSessionLock,
     driver: Rc<SqlDriver>,
     settings: Rc<SqlSessionSettings>,
-    gate: Gate,
+    data: DataPath,
+}
+
+/// The way to the protected data.
+#[derive(Clone, Copy)]
+pub(super) enum DataPath {
+    OtherStore,
+    OtherConnection,
+    LocksConnection,
 }
 
 pub(super) struct SessionProof {
@@ -48,7 +56,7 @@ impl SessionLock {
         kind: SqlSessionLock,
         driver: SqlDriver,
         mut settings: SqlSessionSettings,
-        gate: Gate,
+        data: DataPath,
     ) -> SessionLock {
         if settings.has(SqlSessionDefect::PoolerAdvisory) {
             settings.scope = LockScope::Session;
@@ -56,7 +64,7 @@ impl SessionLock {
         if settings.has(SqlSessionDefect::SessionLostUnnoticed) {
             settings.renew = None;
         }
-        SessionLock { kind, driver: Rc::new(driver), settings: Rc::new(settings), gate }
+        SessionLock { kind, driver: Rc::new(driver), settings: Rc::new(settings), data }
     }
 
     fn named(&self, AcquireRequest { name, mode, .. }: &AcquireRequest) -> NamedLock {
@@ -224,11 +232,17 @@ impl Lock for SessionLock {
         request: ResourceRequest,
         deadline: Mono,
     ) -> Option<DataAccess> {
-        if self.gate != Gate::SameTransaction || request.operation.site() != Site::Resource {
-            return None;
-        }
         let (driver, on) = (self.driver.clone(), proof.connection.clone());
-        Some(Box::pin(async move { driver.access_data(&on, request, deadline).await }))
+        match self.data {
+            _ if request.operation.site() != Site::Resource => None,
+            DataPath::OtherStore => None,
+            DataPath::OtherConnection => {
+                Some(Box::pin(async move { driver.access_data_pooled(request, deadline).await }))
+            }
+            DataPath::LocksConnection => {
+                Some(Box::pin(async move { driver.access_data(&on, request, deadline).await }))
+            }
+        }
     }
 
     async fn enter(&self, proof: &SessionProof) -> ReentryResult {

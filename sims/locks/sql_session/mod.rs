@@ -12,7 +12,7 @@ mod tolerance;
 use crate::shared::system_parts::{SystemParts, Systems};
 use crate::stores::sql::{LocksKept, SqlDriver, SqlServer};
 use fencepost_lock::{AnyLock, ErasedLock};
-use fencepost_model::Descriptor;
+use fencepost_model::{Descriptor, Gate};
 use fencepost_sim::ClientContext;
 pub(crate) use projection::SessionProjection;
 use settings::Setup;
@@ -50,7 +50,11 @@ fn system(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) ->
 fn lock(kind: SqlSessionLock, client: ClientContext) -> Rc<dyn AnyLock> {
     let variant = &client.plan.variant;
     let defects = defects::SqlSessionDefect::switches(&variant.defects);
-    let settings = Setup::of(&variant.settings).client.with(defects);
-    let gate = variant.gate;
-    ErasedLock::boxed(lock::SessionLock::new(kind, SqlDriver::new(client), settings, gate))
+    let setup = Setup::of(&variant.settings);
+    let data = match variant.gate {
+        Gate::SameTransaction => lock::DataPath::LocksConnection,
+        _ if setup.server.keeps_data() => lock::DataPath::OtherConnection,
+        _ => lock::DataPath::OtherStore,
+    };
+    ErasedLock::boxed(lock::SessionLock::new(kind, SqlDriver::new(client), setup.client.with(defects), data))
 }

@@ -54,5 +54,6 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
             bounds.retain(|bound| bound.assumption != Assumption::NoWallStep);
         }
     }
+    server.limit_claims(&mut claims);
     claims
 }

@@ -37,7 +37,7 @@ pub(super) const ROW: Descriptor = Descriptor {
     libraries: |_| &["yoyo-migrations for Python"],
     settings: joined_specs!(
         SqlTableSettings, SqlSettings;
-        "ttl", "clock", "skew-allowance", "deadline", "reserve", "drift-allowance", "fencing", "delete-row",
+        "ttl", "min-hold", "clock", "skew-allowance", "deadline", "reserve", "drift-allowance", "fencing", "delete-row",
         "renew", "renew-after-error", "renew-checks-clock", "loss-notice",
         "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
     ),
@@ -78,7 +78,7 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     // A failover to a lagging standby may restore a released lock, which then has to expire.
     let may_come_back = server.replication == StandbyMode::Async;
     Some(Bounds {
-        hand_over: if may_come_back { expired } else { poll },
+        hand_over: if may_come_back { expired } else { poll + client.min_hold.unwrap_or_default() },
         dead_holder: expired,
         orphan: if client.clean_up { poll } else { expired },
     })

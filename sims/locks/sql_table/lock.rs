@@ -7,9 +7,10 @@ use crate::shared::polling::pause_in_background;
 use crate::stores::Purpose;
 use crate::stores::sql::{RowCondition, RowStatement, SqlAnswer};
 use fencepost_lock::{
-    AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status, TaskHandle, race,
+    AcquireRequest, Acquired, DataAccess, Env, Extended, Grant, Lease, Lock, Released, Reply,
+    ResourceRequest, Status, TaskHandle, race,
 };
-use fencepost_model::{Mono, Refusal, Span, Token, Wall};
+use fencepost_model::{Mono, Refusal, Site, Span, Token, Wall};
 use fencepost_sim::SimTask;
 use std::cell::Cell;
 use std::rc::Rc;
@@ -31,6 +32,7 @@ struct OwnRow {
 pub(super) struct TableProof {
     row: Rc<OwnRow>,
     renewal: Option<OwnedTask<SimTask>>,
+    granted: Mono,
 }
 
 /// A guard that frees the lock's row in the background if an acquire ends with an unknown outcome.
@@ -133,7 +135,8 @@ impl OwnRow {
         let (lease, token) = (Lease::until(self.deadline()), client.fencing.then_some(Token(version)));
         let renewal =
             client.renew.map(|every| OwnedTask(env.spawn(self.clone().keep_renewing(every, lease.clone()))));
-        Grant::new(TableProof { row: self, renewal }, lease, token)
+        let granted = env.mono();
+        Grant::new(TableProof { row: self, renewal, granted }, lease, token)
     }
 }
 
@@ -179,8 +182,20 @@ impl Lock for TableLock {
         proof.row.extend().await
     }
 
+    fn access_data(&self, _: &TableProof, request: ResourceRequest, deadline: Mono) -> Option<DataAccess> {
+        if !self.0.setup.server.keeps_data() || request.operation.site() != Site::Resource {
+            return None;
+        }
+        let rows = self.0.clone();
+        Some(Box::pin(async move { rows.driver.access_data_pooled(request, deadline).await }))
+    }
+
     async fn release(&self, proof: &TableProof) -> Released {
         proof.renewal.iter().for_each(|task| task.0.cancel());
+        let env = &self.0.driver.env;
+        if let Some(least) = self.0.setup.client.min_hold {
+            env.sleep_until(proof.granted + least).await;
+        }
         let is_blind = self.0.setup.client.has(SqlTableDefect::ReleaseNoOwnerCheck);
         let condition = if is_blind { RowCondition::Always } else { RowCondition::Owner(proof.row.owner) };
         match self.0.clear_row(&proof.row.name, condition).await {

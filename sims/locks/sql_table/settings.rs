@@ -22,6 +22,8 @@ settings! {
     pub struct SqlTableSettings with SqlTableDefect {
         /// length of the lease: time from an acquire or an extension until others may take the row
         ttl: Span = Span::from_secs(10), LEASE;
+        /// shortest time for which the row stays taken, even if the work ends sooner; `0s` for none
+        min_hold: Option<Span> = None, PART_OF_LEASE;
         /// the clock by which the expiry is written and compared
         clock: ExpiryClock = ExpiryClock::Server;
         /// difference between the clocks of clients that the lock allows for, if they decide the expiry

@@ -80,7 +80,11 @@ impl SqlDriver {
         wait: Span,
         until: Mono,
     ) -> Reply<SqlAnswer> {
-        self.send(on, purpose.label(), Request { client: None, statement, wait, access: None }, until).await
+        self.send(on, purpose.label(), self.request(statement, wait), until).await
+    }
+
+    fn request(&self, statement: Statement, wait: Span) -> Request {
+        Request { client: None, statement, wait, access: None, needs_primary: self.hosts.len() > 1 }
     }
 
     /// Reads or writes the protected data in the session of `on`.
@@ -90,13 +94,16 @@ impl SqlDriver {
         access: ResourceRequest,
         until: Mono,
     ) -> Reply<ResourceReply> {
-        let request =
-            Request { client: None, statement: Statement::Ping, wait: Span::ZERO, access: Some(access) };
-        match self.send(on, label_of(access.operation), request, until).await {
-            Reply::Done(SqlAnswer::Data(reply)) => Reply::Done(reply),
-            Reply::Unknown => Reply::Unknown,
-            _ => Reply::Refused,
-        }
+        data_in(self.send(on, label_of(access.operation), self.data_request(access), until).await)
+    }
+
+    /// Like [`access_data`](Self::access_data), on a pooled connection.
+    pub async fn access_data_pooled(&self, access: ResourceRequest, until: Mono) -> Reply<ResourceReply> {
+        data_in(self.send_pooled(label_of(access.operation), self.data_request(access), until).await)
+    }
+
+    fn data_request(&self, access: ResourceRequest) -> Request {
+        Request { access: Some(access), ..self.request(Statement::Ping, Span::ZERO) }
     }
 
     async fn send(
@@ -145,10 +152,14 @@ impl SqlDriver {
         wait: Span,
         until: Mono,
     ) -> Reply<SqlAnswer> {
+        self.send_pooled(purpose.label(), self.request(statement, wait), until).await
+    }
+
+    async fn send_pooled(&self, label: MessageLabel, request: Request, until: Mono) -> Reply<SqlAnswer> {
         let attempts = self.idle.borrow().len() + self.hosts.len();
         for _ in 0..attempts {
             let connection = self.connection();
-            let reply = self.run(&connection, purpose, statement.clone(), wait, until).await;
+            let reply = self.send(&connection, label, request.clone(), until).await;
             if reply != Reply::Refused {
                 self.put_back(connection);
                 return reply;
@@ -159,5 +170,13 @@ impl SqlDriver {
             }
         }
         Reply::Refused
+    }
+}
+
+fn data_in(reply: Reply<SqlAnswer>) -> Reply<ResourceReply> {
+    match reply {
+        Reply::Done(SqlAnswer::Data(reply)) => Reply::Done(reply),
+        Reply::Unknown => Reply::Unknown,
+        _ => Reply::Refused,
     }
 }

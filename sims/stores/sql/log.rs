@@ -1,6 +1,7 @@
 //! The write-ahead log: makes commits durable, ships them to the standby, and decides who is the primary.
 
 use super::{RowWrites, SqlSessionId, StandbyMode};
+use fencepost_lock::ResourceRequest;
 use fencepost_model::{Mono, ProcessId};
 use fencepost_sim::{ReplyTo, ServerContext};
 
@@ -16,8 +17,17 @@ pub(super) struct LoggedCommit {
     pub writes: RowWrites,
     /// The database session that committed the transaction; `None` if an operator did.
     pub session: Option<SqlSessionId>,
+    /// An access to the protected data. It takes effect when the commit is durable.
+    pub access: Option<LoggedAccess>,
     /// The client request that caused the commit. Used only to attribute store events.
     pub cause: ReplyTo,
+}
+
+#[derive(Clone, Copy)]
+pub(super) struct LoggedAccess {
+    pub request: ResourceRequest,
+    /// The client that waits for the answer; `None` if the commit comes from a backup.
+    pub client: Option<usize>,
 }
 
 #[derive(Clone)]

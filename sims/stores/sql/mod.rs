@@ -2,6 +2,7 @@
 //! standby and a connection pooler.
 
 mod client;
+mod data;
 mod engine;
 mod lock_table;
 mod log;

@@ -3,11 +3,14 @@
 
 mod operations;
 
-use super::log::{HEARTBEATS, LoggedCommit, Role, WriteAheadLog};
+use super::data::ProtectedData;
+use super::log::{HEARTBEATS, LoggedAccess, LoggedCommit, Role, WriteAheadLog};
 use super::pooler::Pooler;
-use super::{SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRow, SqlSessionId, SqlSettings, Statement};
-use fencepost_lock::{Resource, ResourceRequest};
-use fencepost_model::{EndReason, FaultKind, Gate, Mono, Plan, ProcessId, RowChange, Span, StoreValue};
+use super::{
+    RowWrites, SessionEffect, SqlAnswer, SqlEngine, SqlError, SqlRow, SqlSessionId, SqlSettings, Statement,
+};
+use fencepost_lock::{ResourceRequest, ResourceResult};
+use fencepost_model::{EndReason, FaultKind, Mono, Plan, ProcessId, RowChange, Span, StoreValue};
 use fencepost_sim::{ConnectionId, DeathCause, Operation, ReplyTo, Server, ServerContext, StartKind};
 use std::any::Any;
 use std::rc::Rc;
@@ -28,6 +31,8 @@ pub(super) struct Request {
     pub wait: Span,
     /// A read or a write of the protected data, which takes effect if the statement succeeds.
     pub access: Option<ResourceRequest>,
+    /// Whether the client knows several servers, and uses only the primary among them.
+    pub needs_primary: bool,
 }
 
 /// A statement's answer, and the client id to send with the next statement; `None` if the server has refused
@@ -63,8 +68,7 @@ pub(crate) struct SqlServer {
     /// Each session's last request, indexed by session id.
     requests: Vec<LastRequest>,
     locks_granted: u64,
-    /// The protected data, for the gate `same-transaction`. Any session can write it, with or without the lock.
-    data: Resource,
+    data: ProtectedData,
 }
 
 impl SqlServer {
@@ -74,7 +78,7 @@ impl SqlServer {
         let peer = plan.machines.iter().position(|machine| machine.role == other);
         let log = WriteAheadLog::new(role, settings.replication, peer.map(|place| ProcessId(place as u32)));
         let (engine, pooler) = (SqlEngine::new(settings.rules()), Pooler::default());
-        let data = Resource::new(Gate::None, plan.workload.locks.len());
+        let data = ProtectedData::of(plan);
         Box::new(SqlServer {
             settings,
             keeps,
@@ -99,6 +103,12 @@ impl SqlServer {
                 commit.writes.rows().for_each(|(key, row)| report(world, key, row));
                 commit.session.into_iter().for_each(|session| self.engine.committed(session));
             }
+            if let Some(LoggedAccess { request, client }) = commit.access {
+                let result = self.data.access(request);
+                if let Some(client) = client.filter(|_| is_primary) {
+                    answer_access(world, (&commit.cause, client), request, result);
+                }
+            }
         }
         while let Some((session, effect)) = self.engine.next_effect() {
             self.handle_effect(world, session, effect);
@@ -111,11 +121,16 @@ impl SqlServer {
             SessionEffect::Answered(answer) => {
                 match (answer, access) {
                     (SqlAnswer::Failed(_), _) => world.reply_without_effect(from, (answer, Some(*client))),
-                    (_, Some(access)) => {
-                        world.on_behalf_of(from);
-                        let result = self.data.write(*access);
-                        world.report_access(*access, result);
-                        world.reply_without_effect(from, (SqlAnswer::Data(result.reply), Some(*client)));
+                    (_, Some(request)) if self.settings.keeps_data() => {
+                        let access = Some(LoggedAccess { request: *request, client: Some(*client) });
+                        let writes = RowWrites::default();
+                        self.log.append(
+                            world,
+                            LoggedCommit { writes, session: None, access, cause: from.clone() },
+                        );
+                    }
+                    (_, Some(request)) => {
+                        answer_access(world, (from, *client), *request, self.data.access(*request))
                     }
                     _ => world.reply(from, (answer, Some(*client))),
                 }
@@ -142,7 +157,10 @@ impl SqlServer {
                 world.report_row(&name, RowChange::Removed { reason });
             }
             SessionEffect::Commits(writes) => {
-                self.log.append(world, LoggedCommit { writes, session: Some(session), cause: from.clone() });
+                self.log.append(
+                    world,
+                    LoggedCommit { writes, session: Some(session), access: None, cause: from.clone() },
+                );
             }
             SessionEffect::Ended => self.pooler.session_ended(session, *client),
         }
@@ -194,6 +212,17 @@ impl SqlServer {
     }
 }
 
+fn answer_access(
+    world: &mut ServerContext<'_>,
+    (from, client): (&ReplyTo, usize),
+    request: ResourceRequest,
+    result: ResourceResult,
+) {
+    world.on_behalf_of(from);
+    world.report_access(request, result);
+    world.reply_without_effect(from, (SqlAnswer::Data(result.reply), Some(client)));
+}
+
 fn report(world: &mut ServerContext<'_>, key: &Arc<str>, row: Option<SqlRow>) {
     let Some(row) = row else {
         return world.report_row(key, RowChange::Removed { reason: EndReason::Deleted });
@@ -221,9 +250,14 @@ impl Server for SqlServer {
     }
 
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>) {
-        let Request { client, statement, wait, access } = *body.downcast().expect("clients use the driver");
+        let Request { client, statement, wait, access, needs_primary } =
+            *body.downcast().expect("clients use the driver");
         let refusal = |error| -> Response { (SqlAnswer::Failed(error), None) };
-        let Some(connection) = from.connection().filter(|_| self.log.accepts_clients()) else {
+        // A standby has session locks of its own, and refuses only statements about rows.
+        let writes_nothing = access.is_none() && !matches!(statement, Statement::Row(..));
+        let suits_standby = self.log.role == Role::Standby && writes_nothing && !needs_primary;
+        let Some(connection) = from.connection().filter(|_| self.log.accepts_clients() || suits_standby)
+        else {
             return world.reply_without_effect(&from, refusal(SqlError::NotPrimary));
         };
         if operations::turns_away(world, &from, &statement) {

@@ -3,7 +3,8 @@
 use super::SqlRules;
 use crate::data_sheet::declare::{LEASE, PART_OF_LEASE, TIMEOUT, number};
 use crate::data_sheet::unused::Unused;
-use fencepost_model::{Descriptor, MachineSpec, Settings, Span};
+use fencepost_model::property_name::is_operation_property;
+use fencepost_model::{Claim, Descriptor, MachineSpec, Settings, Span};
 
 /// The commit duration that tolerance formulas assume: the longest sync of the default disk.
 pub(crate) const LONGEST_COMMIT: Span = Span::from_millis(20);
@@ -54,6 +55,18 @@ words! {
     }
 }
 
+words! {
+    /// The place of the data that the lock protects.
+    pub enum DataPlace {
+        /// elsewhere in a scenario file; `compare` puts it here for failovers, restores and empty disks
+        Unstated = "unstated",
+        /// in this database, so it is lost with the database's commits
+        Here = "here",
+        /// in another store, which loses nothing
+        Elsewhere = "elsewhere",
+    }
+}
+
 settings! {
     /// The settings of the server. Each lock offers those that matter to it.
     pub struct SqlSettings {
@@ -65,6 +78,8 @@ settings! {
         replication: StandbyMode = StandbyMode::None;
         /// time without a sign of the primary after which the standby takes over
         detect: Span = Span::from_secs(2), TIMEOUT;
+        /// where the protected data is kept
+        data: DataPlace = DataPlace::Unstated;
         /// mode of a connection pooler such as PgBouncer
         pooler: PoolMode = PoolMode::None;
         /// time after which the server ends an idle session (`idle_session_timeout`,
@@ -94,6 +109,17 @@ impl SqlSettings {
 
     pub(crate) fn has_standby(&self) -> bool {
         self.replication != StandbyMode::None
+    }
+
+    pub(crate) fn keeps_data(&self) -> bool {
+        self.data == DataPlace::Here
+    }
+
+    /// Removes the claims about the data if a failover can lose it. No lock and no check prevents that.
+    pub(crate) fn limit_claims(&self, claims: &mut Vec<Claim>) {
+        if self.keeps_data() && self.replication == StandbyMode::Async {
+            claims.retain(|claim| !is_operation_property(claim.property));
+        }
     }
 
     /// The silence after which TCP keepalives close a connection.

@@ -46,6 +46,7 @@ impl SqlServer {
         let mut commits = newest.cloned().unwrap_or_default();
         for commit in &mut commits {
             commit.session = None;
+            commit.access.iter_mut().for_each(|access| access.client = None);
             commit.writes.raise_versions(operation.token_raise());
         }
         // A standby alone is rebuilt from its primary.
@@ -53,6 +54,9 @@ impl SqlServer {
             commits.clear();
         }
         self.engine.table = RowWrites::default();
+        if self.settings.keeps_data() {
+            self.data.clear();
+        }
         self.log.start_over(world, commits, operation.number);
     }
 
@@ -63,6 +67,7 @@ impl SqlServer {
                 let deletion = LoggedCommit {
                     writes: self.engine.table.deletion(),
                     session: None,
+                    access: None,
                     cause: last.cause.clone(),
                 };
                 self.log.append(world, deletion);
