@@ -30,7 +30,10 @@ fn features(settings: &Settings) -> Features {
         tokens: true,
         deadline: settings.deadline,
         extend: true,
-        service_level: Some(level.renewed_every(settings.longest_renewal())),
+        service_level: Some(ServiceLevel {
+            configured_renewal: Some(settings.renewal()),
+            ..level.renewed_every(settings.longest_renewal())
+        }),
         status: true,
         loss_notice: settings.loss_notice,
         fair: true,
