@@ -30,10 +30,10 @@ pub(super) const PRESET: Preset = Preset {
     for_long_work: "the lease is renewed as long as the leader runs",
     warnings,
     not_modelled: &[
-        "the library cancels the context of your code when the lease is lost; with `stops-leading`, the model \
-         assumes that your work stops at once",
         "a process keeps its identity from one election to the next; in the model, each acquire has a new one",
         "the API server between client and etcd, with its caches and priorities",
+        Preset::MAY_HIDE_HARM,
+        "the library only cancels a context; with `stops-leading`, the model stops your work at once",
     ],
 };
 

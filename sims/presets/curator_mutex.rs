@@ -34,12 +34,13 @@ pub(super) const PRESET: Preset = Preset {
     for_long_work: "the session is kept alive as long as the process runs",
     warnings,
     not_modelled: &[
-        "with a session below 30 s, an idle client may ping up to 1 s later than here, and then tolerates 1 s less",
         "`release` returns without an error although the lock was lost, and `isAcquiredInThisProcess` says that it is \
          still held; here the owner is told",
         "the state SUSPENDED is reported as soon as the connection breaks, even if another server answers at once; \
          here only after a time without an answer",
         "locks that other clients may revoke; re-entry only with the setting `reentrant`",
+        Preset::MAY_HIDE_HARM,
+        LATE_PING,
     ],
 };
 
@@ -51,11 +52,15 @@ pub(super) const LEADER_LATCH: Preset = Preset {
     follows: "Curator 5.7.1 (LeaderLatch; github.com/apache/curator), and the sources of `curator-mutex`",
     not_modelled: &[
         "a leader that reconnects within its session leads again with the same node; here it queues up again",
-        PRESET.not_modelled[0],
-        PRESET.not_modelled[2],
+        PRESET.not_modelled[1],
+        Preset::MAY_HIDE_HARM,
+        LATE_PING,
     ],
     ..PRESET
 };
+
+const LATE_PING: &str =
+    "with a session below 30 s, an idle client may ping 1 s later, and then tolerates 1 s less";
 
 const STOPS_AT: PresetOption = option! {
     /// not an option of the library: the connection state at which your program stops working

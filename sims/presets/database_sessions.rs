@@ -122,7 +122,10 @@ pub(super) const QUARTZ: Preset = Preset {
         let scope = "Quartz holds this lock only while it updates its own tables, not while your job runs";
         [vec![scope.to_owned()], warnings(options)].concat()
     },
-    not_modelled: &["the check-ins by which Quartz declares a node dead, and runs its jobs again"],
+    not_modelled: &[
+        Preset::MAY_HIDE_HARM,
+        "Quartz declares a node dead if it misses its check-ins, and may run its jobs again",
+    ],
 };
 
 const NO_LEASE: &str = "the lock has no lease, but its connection must not be idle for too long. A longer idle time-out \

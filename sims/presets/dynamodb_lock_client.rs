@@ -35,8 +35,9 @@ pub(super) const PRESET: Preset = Preset {
         "the AWS SDK sends a failed request again; that cannot help a heartbeat whose answer was lost",
         "`acquireLock` waits for at least one lease; the model waits as long as the scenario says, and remembers \
          versions from call to call, as with `shouldSkipBlockingWait`",
-        "one thread sends the heartbeats of all locks, so a slow one delays the others",
         "`holdLockOnServiceUnavailable`, which gives up mutual exclusion on purpose",
+        Preset::MAY_HIDE_HARM,
+        "one thread sends the heartbeats of all locks, so a slow one delays the others",
     ],
 };
 

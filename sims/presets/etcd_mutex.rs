@@ -36,10 +36,11 @@ pub(super) const PRESET: Preset = Preset {
     not_modelled: &[
         "after an acquire without an answer, the library returns an error and the key stays as long as the session; \
          the model closes the session, and your program should do so, too",
-        "`Unlock` deletes the key by its name; the model deletes only its own key. See the scenario `unlock-by-name`",
-        "two tasks that share a session also share the lock; in the model, each acquire has its own session. See \
-         the scenario `identity-per-session`",
-        "clients that are connected to a follower, which forwards their requests",
+        "`Unlock` deletes the key by its name, and tasks that share a session share the lock. See the scenarios \
+         `unlock-by-name` and `identity-per-session`",
+        Preset::MAY_HIDE_HARM,
+        SHARED_SESSION,
+        FOLLOWER,
     ],
 };
 
@@ -57,9 +58,20 @@ pub(super) const ELECTION: Preset = Preset {
             "`Campaign` succeeds even if the session ended while it waited: call `Proclaim` before you lead";
         [warnings(options), vec![campaign.to_owned()]].concat()
     },
-    not_modelled: &["`Proclaim` and `Observe`", PRESET.not_modelled[0]],
+    not_modelled: &[
+        "`Proclaim` and `Observe`",
+        PRESET.not_modelled[0],
+        Preset::MAY_HIDE_HARM,
+        SHARED_SESSION,
+        FOLLOWER,
+    ],
     ..PRESET
 };
+
+const SHARED_SESSION: &str =
+    "a session that is shared or used again can give two holders; the model never shares one";
+const FOLLOWER: &str =
+    "a client that is connected to a follower also depends on that follower for its keep-alives";
 
 pub(super) const MEMBERS: PresetOption = option! {
     /// not an option of the library: number of servers in the cluster

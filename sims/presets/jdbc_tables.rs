@@ -43,9 +43,10 @@ pub(super) const SHEDLOCK: Preset = Preset {
     },
     not_modelled: &[
         "the library skips a task whose lock is taken; in the model, others ask a hundred times during a lease",
-        "the owner in the row is the host name, so a late release can free the lock of another task on that host",
-        "the library does not renew a row that has expired by the database's clock; the model does if nobody has taken it",
         "a connection pool may wait for the database, so that a renewal gets over a short restart",
+        Preset::MAY_HIDE_HARM,
+        "the library waits for a slow grant without a time-out, and never renews an expired row",
+        "the row names only the host, so a late release can free the lock of another task there",
     ],
 };
 
@@ -83,8 +84,10 @@ pub(super) const SPRING: Preset = Preset {
     not_modelled: &[
         "the library sends its `UPDATE` and `INSERT` in one transaction, so a client that is paused before the commit \
          keeps others waiting",
-        "a process has one id for all its acquires, so it can take over a row that it left behind",
         "`renewLock` throws if the lock is lost; the model assumes that your work goes on",
+        Preset::MAY_HIDE_HARM,
+        "the library waits for a slow grant without a time-out; the model gives up after 500 ms",
+        "a process has one id for all acquires, so a late release can free its next lock",
     ],
 };
 

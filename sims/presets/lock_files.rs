@@ -35,7 +35,11 @@ pub(super) const FILELOCK: Preset = Preset {
             "if the holder's machine dies, NFS keeps the lock for its lease time (`ttl`, 90 s on Linux)";
         if options.word("mount") == "nfs" { vec![warning.to_owned()] } else { Vec::new() }
     },
-    not_modelled: &["the fallback to `SoftFileLock` on file systems without `flock`", "Windows"],
+    not_modelled: &[
+        "Windows",
+        Preset::MAY_HIDE_HARM,
+        "without `flock`, the library falls back to `SoftFileLock`, whose file outlasts a crash",
+    ],
 };
 
 pub(super) const GO_LOCKFILE: Preset = Preset {
@@ -53,6 +57,7 @@ pub(super) const GO_LOCKFILE: Preset = Preset {
     not_modelled: &[
         "`TryLock` makes one attempt; the model polls, as callers have to",
         "it creates the file with `link`, which has the same effect as `O_EXCL`",
+        Preset::MAY_HIDE_HARM,
         "a process number that is used again keeps the lock taken (nightlyone/lockfile#25)",
     ],
     ..FILELOCK

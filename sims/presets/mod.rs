@@ -2,7 +2,7 @@
 //!
 //! A preset maps the options of a library to the settings of a lock here. It says nothing
 //! about the library's code: `follows` names the version that it follows, and `not_modelled`
-//! lists what the library does differently.
+//! lists what the library does differently. The differences that may hide harm come last, after a heading.
 
 #[macro_use]
 mod option;
@@ -52,6 +52,10 @@ pub const ALL: &[Preset] = &[
 /// A caveat shown to users, about libraries whose retried acquire waits for its own key.
 const OWN_KEY: &str = "if the client retries an acquire whose first attempt succeeded, the library waits for its \
                        own key as if it were somebody else's; the model gives up and deletes the key";
+
+/// A caveat shown to users, about libraries that let a holder write whenever its data can be reached again.
+const DATA_CUT_OFF: &str =
+    "an outage that also cuts off the data, as in the same Redis, can delay a write past the lease";
 
 /// A caveat shown to users: unlike the libraries, the model cleans up after an unanswered acquire.
 const AFTER_UNKNOWN: &str = "after an acquire without an answer, the library raises an error and the key stays \

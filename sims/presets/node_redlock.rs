@@ -1,10 +1,10 @@
 //! `Redlock` of node-redlock, the package `redlock`.
 
-use super::AFTER_UNKNOWN;
 use super::deployment::{
     PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, deployment_code, on_independent_servers,
 };
 use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set, version};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span, VERSION};
 
@@ -58,14 +58,19 @@ pub(super) const PRESET: Preset = Preset {
          not one of 560 ms",
         "an extension writes the key again (`SET`); the model only changes its expiry",
         "on several servers, the library retries a release or a call of `extend` that failed on a majority",
-        "all attempts of an acquire write one value. Version 5 releases only after the last. Version 4 releases after \
-         each, on the same connection; a release that arrives after a reconnect could delete a later attempt's key",
+        "all attempts of an acquire write one value. Version 5 releases only after the last, and version 4 after each",
         "locking several resources at once",
+        Preset::MAY_HIDE_HARM,
+        DATA_CUT_OFF,
+        "in version 4, a release that arrives after a reconnect can delete the key of a later attempt",
     ],
 };
 
-const LIBRARY_VERSION: PresetOption =
-    version(&[("5", "5"), ("4", "4: without `using`")], || "5".into(), "whether there is `using`");
+const LIBRARY_VERSION: PresetOption = version(
+    &[("5", "5"), ("4", "4: without `using`")],
+    || "5".into(),
+    "whether there is `using`; in version 5, late-grant = true",
+);
 
 /// Time that the library subtracts from the duration, in addition to the drift.
 const PRECISION: Span = Span::from_millis(2);
@@ -106,6 +111,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("ttl", duration.into()),
         ("reserve", PRECISION.into()),
         ("drift-allowance", drift.into()),
+        ("late-grant", (options.word(VERSION) != "4").into()),
         ("retry-min", as_timeout(delay.saturating_sub(jitter))),
         ("retry-max", as_timeout(delay + jitter)),
     ];

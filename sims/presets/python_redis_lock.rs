@@ -4,9 +4,9 @@ use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, TIME, conflict, seconds, time_if_set};
 use super::redis_py::{
     BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, client_code,
-    expiry_warning, retries_hint, without_expiry,
+    expiry_warning, retries_hint, with_expiry, without_expiry,
 };
-use super::{AFTER_UNKNOWN, OWN_KEY};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF, OWN_KEY};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
@@ -16,7 +16,7 @@ pub(super) const PRESET: Preset = Preset {
               below it as for the preset `redis-py`",
     options: options! {
         /// length of the lease in whole seconds; `0s` for `None`, the default: the lock never expires
-        "expire" = Span::ZERO, TIME => "ttl = expire; 0s: expiry = false";
+        "expire" = Span::ZERO, TIME => "ttl = expire, late-grant = true; 0s: expiry = false";
         /// whether a thread renews the lock after every two thirds of `expire`
         "auto_renewal" = false, FLAG
             => "renew = expire × 2/3, loss-notice = false, failed-renewal = \"stop\": the thread ends at \
@@ -41,8 +41,6 @@ pub(super) const PRESET: Preset = Preset {
     for_long_work: "`auto_renewal = true` renews the lock while it is held, until the first error of the connection",
     warnings,
     not_modelled: &[
-        "an error reply to a renewal, such as `READONLY` after a failover, ends the renewal at once there, whatever \
-         `retries` says",
         AFTER_UNKNOWN,
         OWN_KEY,
         PAUSES_GROW,
@@ -50,6 +48,9 @@ pub(super) const PRESET: Preset = Preset {
          model it sends a message to all of them",
         "a waiting client that is not woken asks again after `expire`; in the model, when the key expires",
         "a lock that is given an `id` counts as held from the beginning",
+        Preset::MAY_HIDE_HARM,
+        "an error reply, such as `READONLY` after a failover, ends the renewal whatever `retries` says",
+        DATA_CUT_OFF,
     ],
 };
 
@@ -81,7 +82,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             let why = "it counts whole seconds";
             return Err(conflict("expire", why, "write whole seconds, such as \"10s\""));
         }
-        Some(expire) => settings.push(("ttl", expire.into())),
+        Some(expire) => settings.extend(with_expiry(expire)),
         None if renews => {
             return Err(conflict("auto_renewal", "it needs `expire`", "add `expire`, such as \"10s\""));
         }

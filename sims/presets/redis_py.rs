@@ -2,7 +2,7 @@
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
 use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, polls_every, seconds, time_if_set, version};
-use super::{AFTER_UNKNOWN, OWN_KEY};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF, OWN_KEY};
 use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, SettingValue, Settings,
@@ -17,7 +17,7 @@ pub(super) const PRESET: Preset = Preset {
               of redis/client.py and redis/_defaults.py (github.com/redis/redis-py)",
     options: options! {
         /// length of the lease in seconds; `0s` for `None`, the default: the lock never expires
-        "timeout" = Span::ZERO, TIME => "ttl = timeout; 0s: expiry = false";
+        "timeout" = Span::ZERO, TIME => "ttl = timeout, late-grant = true; 0s: expiry = false";
         /// pause between two attempts, in seconds
         "sleep" = Span::from_millis(100), TIME => "retry-min = retry-max = sleep";
         /// whether an acquire waits while somebody else holds the lock
@@ -42,13 +42,12 @@ pub(super) const PRESET: Preset = Preset {
     for_long_work: "redis-py does not renew the lease: call `lock.reacquire()` from your work before `timeout` ends",
     warnings: |options| expiry_warning(options, "timeout", "client.lock(\"orders\", timeout=60)"),
     not_modelled: &[
-        "an outage that also cuts off the protected data, as when they are in the same Redis. It delays the write as \
-         a pause does, and the real library then lost an update",
         AFTER_UNKNOWN,
         OWN_KEY,
         PAUSES_GROW,
         "`extend` adds to the time that is left, unless told otherwise; in the model it starts a new lease",
-        "an acquire whose answer comes after the end of the lease succeeds in the library, but not in the model",
+        Preset::MAY_HIDE_HARM,
+        DATA_CUT_OFF,
     ],
 };
 
@@ -176,6 +175,11 @@ pub(super) fn expiry_warning(options: &Settings, option: &str, code: &str) -> Ve
     if time_if_set(options, option).is_none() { vec![why] } else { Vec::new() }
 }
 
+/// The settings for a library lock that expires after `ttl`. Its acquire does not look at the clock.
+pub(super) fn with_expiry(ttl: Span) -> [(&'static str, SettingValue); 2] {
+    [("ttl", ttl.into()), ("late-grant", true.into())]
+}
+
 /// The settings for a library lock that never expires. Clean-up is off too: the library does not delete the
 /// key after an unanswered acquire.
 pub(super) fn without_expiry() -> [(&'static str, SettingValue); 2] {
@@ -189,7 +193,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         Some(timeout) if timeout < Span::from_millis(1) => {
             return Err(conflict("timeout", "it is cut to whole milliseconds", "write at least \"1ms\""));
         }
-        Some(timeout) => settings.push(("ttl", timeout.into())),
+        Some(timeout) => settings.extend(with_expiry(timeout)),
         None => settings.extend(without_expiry()),
     }
     Ok(deployed(options, settings))

@@ -52,17 +52,17 @@ pub(super) const PRESET: Preset = Preset {
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
-        "in the library the lock belongs to a thread, so a lock that an earlier call left behind counts as held; in \
-         the model it belongs to one acquire",
         "before 3.37, and with replicas, the library also retries an acquire. That can count twice, so that the key \
          outlasts `unlock`; the model never retries one",
         "when the last replica has gone, the library needs about 3 s to stop waiting for it; the model stops at once",
-        "the pauses between retries are random and grow; in the model each is as long as `retryDelay`",
         "a retried unlock counts only once in the library; in the model a release without an answer releases all \
          nested holds",
         "one watchdog renews all locks of a client together, so the first renewal may come sooner",
         "with replicas, the library waits for all of them up to `slavesSyncTimeout`, but one is enough; the model \
          waits for one",
+        Preset::MAY_HIDE_HARM,
+        "the lock belongs to a thread, so a late `unlock` can free the next lock of that thread",
+        "the pauses between retries are random and grow, so the last retry in time may come sooner",
     ],
 };
 
@@ -126,6 +126,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("command-retry-interval", again.min(NO_TIMEOUT).into()),
         ("failed-renewal", if options.word(VERSION) == "3.0" { "stop" } else { "next" }.into()),
         ("deadline", false.into()),
+        ("late-grant", true.into()),
         ("drift-allowance", 0.into()),
         ("command-timeout", as_timeout(options.span("timeout"))),
     ];

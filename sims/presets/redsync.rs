@@ -1,10 +1,10 @@
 //! `Mutex` of redsync.
 
-use super::AFTER_UNKNOWN;
 use super::deployment::{
     PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, deployment_code, on_independent_servers,
 };
 use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
@@ -43,12 +43,12 @@ pub(super) const PRESET: Preset = Preset {
     for_long_work: "redsync does not renew the lease: call `mutex.ExtendContext` from your work before `mutex.Until()`",
     warnings,
     not_modelled: &[
-        "an outage that also cuts off the protected data, as when they are in the same Redis. It delays the write as \
-         a pause does, and the real library then lost an update",
         AFTER_UNKNOWN,
         "`Until()` is a deadline; clients check it only if the file says `obeys-deadline = true`",
         "`Unlock` and `Extend` have no time-out unless their context has one",
         "`WithFailFast`, `WithShufflePools` and `WithSetNXOnExtend`",
+        Preset::MAY_HIDE_HARM,
+        DATA_CUT_OFF,
     ],
 };
 

@@ -20,6 +20,7 @@ pub(super) const PRESET: Preset = Preset {
     warnings: |_| vec!["the row of a killed process stays until somebody runs `yoyo break-lock`".to_owned()],
     not_modelled: &[
         "the library sends its `INSERT` and the commit separately, so a pause between them keeps others waiting",
+        Preset::MAY_HIDE_HARM,
         "the owner in the row is a process number, which may be the same on two machines",
     ],
 };

@@ -74,6 +74,11 @@ pub(crate) fn claim(property: &'static str, assumptions: Alternative) -> Claim {
     Claim { property, alternatives: vec![assumptions] }
 }
 
+/// Withdraws a claim that would otherwise follow from the lock's service level.
+pub(crate) const fn not_claimed(property: &'static str) -> Claim {
+    Claim { property, alternatives: Vec::new() }
+}
+
 pub(crate) const fn never(assumption: Assumption) -> Bound {
     Bound { assumption, limit: Quantity::Times(0) }
 }

@@ -86,4 +86,5 @@ fn presets_state_the_times_of_their_libraries() {
     };
     assert_eq!(variant("'client-go', LeaseDuration = '12900ms'").lease(), Some(Span::from_secs(12)));
     assert_eq!(variant("'consul-lock'").configured_renewal(), Some(Span::from_millis(7_500)));
+    assert_eq!(variant("'etcd-mutex', WithTTL = '30s'").configured_renewal(), Some(Span::from_secs(10)));
 }

@@ -31,6 +31,24 @@ pub struct Preset {
     pub not_modelled: &'static [&'static str],
 }
 
+/// `Preset` is a closed type and cannot gain a field, so a heading divides `not_modelled` into two lists.
+#[doc(hidden)]
+impl Preset {
+    /// The entry of `not_modelled` after which the differences that may hide harm follow.
+    pub const MAY_HIDE_HARM: &'static str = "the following differences may hide harm";
+
+    /// The differences from the library that could turn a result to `safe`, or widen a margin. Each is one
+    /// short sentence without a full stop.
+    pub fn may_hide_harm(&self) -> &'static [&'static str] {
+        self.not_modelled.get(self.other_differences().len() + 1..).unwrap_or_default()
+    }
+
+    /// The differences from the library that make no result look better than it is.
+    pub fn other_differences(&self) -> &'static [&'static str] {
+        self.not_modelled.split(|entry| *entry == Preset::MAY_HIDE_HARM).next().unwrap_or_default()
+    }
+}
+
 /// The name of the option for the library's version. Any version is accepted, and is rounded down to the
 /// nearest one that the preset lists.
 pub const VERSION: &str = "version";

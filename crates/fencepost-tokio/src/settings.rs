@@ -7,13 +7,11 @@ use fencepost_catalogue::redis_failover::{FailoverSettings, ReplicaSettings};
 use fencepost_catalogue::redlock::{RedlockDefect, RedlockSettings};
 use fencepost_model::{DefectSpec, SettingSpec, SettingValue, Span};
 
-const REUSE_VALUE: &str = "`reuse_value` is available only in the simulator, because it can give two holders";
-
 pub(crate) fn check_redis(settings: &RedisSettings) -> Result<(), SetupError> {
     check_defects(RedisDefect::SPECS, settings.defects)?;
     check_ranges(RedisSettings::SPECS, settings.values())?;
     check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
-    refuse_if(settings.reuse_value, REUSE_VALUE)?;
+    check_care(settings.reuse_value, settings.late_grant, settings.owner_check)?;
     refuse_if(settings.max_hold == Some(Span::ZERO), "`max_hold` is zero; for no limit, write `None`")?;
     refuse_if(settings.reentrant, "`reentrant` is available only in the simulator; share the guard instead")
 }
@@ -29,8 +27,20 @@ pub(crate) fn check_redlock(settings: &RedlockSettings) -> Result<(), SetupError
     check_defects(RedlockDefect::SPECS, settings.defects)?;
     check_ranges(RedlockSettings::SPECS, settings.values())?;
     check_times(settings.validity(), settings.renew, settings.retry_min, settings.retry_max)?;
-    refuse_if(settings.reuse_value, REUSE_VALUE)?;
+    check_care(settings.reuse_value, settings.late_grant, settings.owner_check)?;
     refuse_if(settings.replicas > 0, "`replicas` of Redlock's nodes are available only in the simulator")
+}
+
+/// Refuses the settings that imitate careless clients.
+fn check_care(reuse_value: bool, late_grant: bool, owner_check: bool) -> Result<(), SetupError> {
+    let careless =
+        [(reuse_value, "reuse_value"), (late_grant, "late_grant"), (!owner_check, "owner_check: false")];
+    careless.into_iter().try_for_each(|(is_set, name)| {
+        refuse_if(
+            is_set,
+            &format!("`{name}` is available only in the simulator, because it can give two holders"),
+        )
+    })
 }
 
 fn check_defects(specs: &[DefectSpec], defects: EnabledDefects) -> Result<(), SetupError> {

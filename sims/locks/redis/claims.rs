@@ -2,7 +2,7 @@
 
 use super::{FailedRenewal, RedisSettings};
 use crate::shared::owner_claims::{
-    StopsInTime, Tokens, always, at_most, claim, drift_within, never, owner_claims_with,
+    StopsInTime, Tokens, always, at_most, claim, drift_within, never, not_claimed, owner_claims_with,
 };
 use crate::stores::kv::{Eviction, Persistence};
 use fencepost_model::property_name::*;
@@ -35,6 +35,18 @@ impl StoreAssumptions {
         let with_store =
             |(way, delay)| StopsInTime { assumptions: [self.grant_assumptions(), way].concat(), delay };
         let ways: Vec<_> = ways_to_stop_in_time(&self.settings).into_iter().map(with_store).collect();
+        let fencing = self.settings.fencing.then(|| claim(FENCING, self.forgets_nothing.clone()));
+        let usable_lease = self.settings.passes_on_late_grants().then(|| not_claimed(USABLE_LEASE));
+        if !self.settings.checks_owner() {
+            // A late release of any earlier owner can end a grant, so no assumption about the holders excludes that.
+            let of_gate = owner_claims_with(tokens, &[], context);
+            return of_gate
+                .into_iter()
+                .chain([always(WELL_BEHAVED)])
+                .chain(fencing)
+                .chain(usable_lease)
+                .collect();
+        }
         let mut claims = vec![claim(EXCLUSIVE_GRANT, self.grant_assumptions())];
         claims.extend(owner_claims_with(tokens, &ways, context));
         // The first copy of a repeated acquire may come late, and bring back a key that the holder has lost.
@@ -49,9 +61,7 @@ impl StoreAssumptions {
             // Re-entrancy assumes no data loss: a server that loses the hold count frees the lock too early.
             claims.push(claim(REENTRANT, self.forgets_nothing.clone()));
         }
-        if self.settings.fencing {
-            claims.push(claim(FENCING, self.forgets_nothing.clone()));
-        }
+        claims.extend(fencing.into_iter().chain(usable_lease));
         claims
     }
 
@@ -106,7 +116,9 @@ fn ways_to_stop_in_time(settings: &RedisSettings) -> Vec<(Alternative, Span)> {
     match settings.renew {
         Some(every) => {
             let is_timed = settings.failed_renewal == FailedRenewal::Next;
-            if settings.loss_notice && is_timed && !settings.deadline {
+            // The notice comes too late for an owner whose lease was over when it arrived.
+            let is_in_time = !settings.late_grant || settings.longest_acquire() < settings.validity();
+            if settings.loss_notice && is_timed && is_in_time && !settings.deadline {
                 ways.push((stops(settings.reserve).to_vec(), settings.reserve));
             }
             // The tolerated pause or outage is the lease minus one renewal interval and the slowest acquire.

@@ -75,8 +75,12 @@ impl Entry {
         Command::Eval(Script::IncrementHolds { key, value, lives })
     }
 
-    /// Decreases the hold count by `holds`, if the key still has our value.
+    /// The owner's release. It decreases the hold count by `holds`, if the key still has our value. Without
+    /// `owner-check`, it deletes the key whatever its value is.
     pub(super) fn give_back(&self, holds: u32, settings: &RedisSettings) -> Command {
+        if !settings.checks_owner() {
+            return Command::Delete { key: self.key.clone() };
+        }
         if !settings.reentrant {
             return self.release(settings);
         }

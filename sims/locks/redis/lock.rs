@@ -254,8 +254,8 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 let counts_from =
                     if self.settings.has(RedisDefect::TtlFromResponse) { self.env.mono() } else { sent_at };
                 let until = counts_from + self.settings.validity();
-                let checks = self.settings.expiry && !self.settings.has(RedisDefect::ExpiredOnArrival);
-                if checks && self.env.mono() >= until {
+                let passes_on = self.settings.late_grant || self.settings.has(RedisDefect::ExpiredOnArrival);
+                if self.settings.expiry && !passes_on && self.env.mono() >= until {
                     // The answer took as long as the lease, so the grant is already worthless.
                     return Err(Refusal::TimedOut.into());
                 }

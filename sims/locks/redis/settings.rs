@@ -73,6 +73,12 @@ settings! {
         /// whether all attempts of an acquire write one value, and each failed one is released, as in redsync;
         /// unsafe, because a late release deletes the key of a later attempt
         reuse_value: bool = false;
+        /// whether a grant is passed on to the owner even if its answer arrives after the end of the lease, as
+        /// in most libraries
+        late_grant: bool = false;
+        /// whether a release checks whose key it is; if not, it is a plain `DEL`, and a late one frees the lock
+        /// of the next holder
+        owner_check: bool = true;
     }
     adjust RedisSettings::with_ordered_pauses
 }
@@ -119,6 +125,16 @@ impl RedisSettings {
         self.command_retry_first.saturating_mul(doubled).min(longest)
     }
 
+    /// Whether an owner may be given a lease that has already ended.
+    pub(crate) const fn passes_on_late_grants(&self) -> bool {
+        self.late_grant && self.expiry
+    }
+
+    /// Whether a release can only delete its own key. That of a re-entrant lock has to read its hold count anyway.
+    pub(crate) const fn checks_owner(&self) -> bool {
+        self.owner_check || self.reentrant
+    }
+
     /// Lifetime of the key; `None` if it has no expiry.
     pub fn key_ttl(&self) -> Option<Span> {
         self.expiry.then_some(self.ttl)
@@ -131,7 +147,7 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
     let is_retried = redis.command_retries > 0;
     let is_below_cap = redis.pause_before(redis.command_retries) < redis.command_retry_interval;
     let of_retries = ["command-retry-interval", "command-retry-first", "refused-again", "acquire-again"];
-    let of_expiry = ["deadline", "reserve", "drift-allowance", "renew", "max-hold", "eviction"];
+    let of_expiry = ["deadline", "reserve", "drift-allowance", "renew", "max-hold", "eviction", "late-grant"];
     let too_long = format!(
         "no pause is longer than `command-retry-interval`, which is {}; raise that",
         redis.command_retry_interval
@@ -147,5 +163,6 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
         .idle(!is_retried, &of_retries, "no command is retried")
         .idle(is_below_cap, &["command-retry-interval"], "the pauses of so few retries stay shorter")
         .idle(redis.reentrant, &["acquire-again"], "the acquire of a re-entrant lock is never retried")
+        .idle(redis.reentrant, &["owner-check"], "the release of a re-entrant lock always checks its owner")
         .replaced(redis.command_retry_first > redis.command_retry_interval, "command-retry-first", &too_long)
 }

@@ -36,7 +36,11 @@ pub(crate) fn lease(settings: &RedisSettings, inputs: &ToleranceContext<'_>) -> 
             && settings.failed_renewal == FailedRenewal::Repeat
             && settings.command_timeout < settings.ttl,
         renewals,
-        acquire_timeout: settings.longest_acquire().min(settings.validity()),
+        acquire_timeout: match settings.late_grant {
+            true => settings.longest_acquire(),
+            false => settings.longest_acquire().min(settings.validity()),
+        },
+        unchecked_releases: (!settings.checks_owner()).then_some(1 + settings.command_retries),
         retry_pauses: (1..=settings.acquire_retries()).map(|retry| settings.pause_before(retry)).collect(),
         cleans_up: settings.clean_up,
         ..LeaseTiming::plain(inputs, settings.command_timeout, settings.retry_max)

@@ -57,6 +57,8 @@ enum NodeState {
 struct NodeOutcome<E: Env, P: KeyValue> {
     vote: Vote,
     sent_at: Mono,
+    /// When the vote arrived; `None` unless the lock passes on late grants.
+    voted_at: Option<Mono>,
     clean_up: CleanUp<E, P>,
 }
 
@@ -94,7 +96,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
             Vote::Silent => {}
             Vote::NotSent => clean_up.forget(),
         }
-        NodeOutcome { vote, sent_at, clean_up }
+        NodeOutcome { vote, sent_at, voted_at: self.settings.late_grant.then(|| self.env.mono()), clean_up }
     }
 
     /// Makes one attempt, with a fresh random value: the clean-up of a failed attempt must not delete the
@@ -122,7 +124,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         let outcomes = ask_all(self.settings.asks, requests).await;
         let count = VoteCount::of(outcomes.iter().map(|outcome| outcome.vote));
         if count.wins(&self.settings)
-            && let Some(until) = self.valid_until(began)
+            && let Some(until) = self.valid_until(began).or_else(|| self.late_deadline(began, &outcomes))
         {
             return Ok(grant(entry, outcomes, std::mem::take(unsettled), until));
         }
@@ -156,6 +158,14 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         (now < until).then_some(until)
     }
 
+    /// With `late-grant`, returns the past deadline of an attempt whose majority came only after it. An attempt that
+    /// is late only because it waited for a further node still fails: libraries that pass on late grants do not wait.
+    fn late_deadline(&self, began: Mono, outcomes: &[NodeOutcome<E, P>]) -> Option<Mono> {
+        let until = began + self.settings.validity();
+        let in_time = outcomes.iter().filter(|it| it.voted_at.is_some_and(|at| at < until)).map(|it| it.vote);
+        (self.settings.late_grant && !VoteCount::of(in_time).wins(&self.settings)).then_some(until)
+    }
+
     /// Returns the time of the next attempt after one that began at `began`. The pause is random,
     /// so that contenders that split the votes do not do it again.
     fn next_try(&self, began: Mono) -> Mono {
@@ -175,7 +185,11 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
             NodeState::Nothing => clean_up.forget(),
             NodeState::Unanswered(_) => {}
         }
-        let vote = self.vote(node, Purpose::Release, entry.remove()).await;
+        let release = match self.settings.owner_check {
+            true => entry.remove(),
+            false => Command::Delete { key: entry.key.clone() },
+        };
+        let vote = self.vote(node, Purpose::Release, release).await;
         match (state, vote) {
             (NodeState::Unanswered(_), _) => Vote::Silent,
             (_, Vote::Yes | Vote::No) => {

@@ -71,6 +71,12 @@ settings! {
         /// whether all attempts of an acquire write one value, and each failed one is released, as in redsync;
         /// unsafe, because a late release deletes the key of a later attempt
         reuse_value: bool = false;
+        /// whether a grant is passed on to the owner even if its answer arrives after the end of the lease, as
+        /// in most libraries
+        late_grant: bool = false;
+        /// whether a release checks whose key it is; if not, it is a plain `DEL`, and a late one frees the lock
+        /// of the next holder
+        owner_check: bool = true;
     }
     adjust RedlockSettings::with_ordered_pauses
 }

@@ -40,9 +40,19 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         has_single_clock: settings.nodes < 3,
         acquire_round_trips: settings.sequential_requests(),
         renewal_round_trips: settings.sequential_requests(),
+        unchecked_releases: (!settings.owner_check).then_some(1),
         ..LeaseTiming::plain(inputs, settings.node_timeout, settings.retry_max)
     };
-    let mut tolerances = lease.tolerances();
+    let mut tolerances = match settings.late_grant {
+        // A grant is late only if its majority is, so a silent node does no more harm than without this setting.
+        true => LeaseTiming {
+            acquire_timeout: settings.longest_acquire(),
+            waits_for_silent_server: lease.succeeds_at_timeout(),
+            ..lease.clone()
+        }
+        .tolerances(),
+        false => lease.tolerances(),
+    };
     // A holder may have only a bare majority of the nodes. Then its renewals fail while any one of them is
     // down.
     let downtime = Tolerance { uncounted: Span::LONGEST, ..lease.downtime() };

@@ -32,6 +32,8 @@ pub(crate) struct LeaseTiming {
     pub retry_pauses: Vec<Span>,
     /// Whether an acquire of unknown outcome is undone in the background.
     pub cleans_up: bool,
+    /// How often a release may be sent if it deletes anybody's key; `None` if it checks the owner.
+    pub unchecked_releases: Option<u64>,
     /// The longest time that the owner works while it holds the lock.
     pub hold: Span,
     /// The longest time that a message and its answer take together.
@@ -64,6 +66,7 @@ impl LeaseTiming {
             waits_for_silent_server: false,
             retry_pauses: Vec::new(),
             cleans_up: true,
+            unchecked_releases: None,
             hold: inputs.context.workload.hold.max(),
             round_trip: inputs.round_trip,
             retransmit: inputs.retransmit,
@@ -86,7 +89,34 @@ impl LeaseTiming {
 
     /// Calculates the tolerance of every hazard except a failover of the store.
     pub fn tolerances(&self) -> Vec<Tolerance> {
-        let Some(ttl) = self.ttl else { return self.without_expiry() };
+        let mut all = self.ttl.map_or_else(|| self.without_expiry(), |ttl| self.with_expiry(ttl));
+        if let Some(copies) = self.unchecked_releases {
+            all.iter_mut().for_each(|tolerance| self.limit_by_release(tolerance, copies));
+        }
+        all
+    }
+
+    /// Lowers a tolerance to what a release without an owner check allows. It has to arrive before the key expires,
+    /// and be answered before its sender tries again.
+    fn limit_by_release(&self, tolerance: &mut Tolerance, copies: u64) {
+        let in_time = self.ttl.map_or(self.request_timeout, |ttl| self.slack(ttl).min(self.request_timeout));
+        let limit = match tolerance.hazard {
+            Hazard::Unreachable => {
+                let last = transmissions(self.retransmit).take_while(|after| *after < in_time).last();
+                span(last.unwrap_or_default().saturating_sub(self.round_trip))
+            }
+            Hazard::Pause if copies > 1 => span(in_time.saturating_sub(self.round_trip)),
+            Hazard::LostReply if copies > 1 => ToleratedAmount::UpTo(Quantity::Times(0)),
+            _ => return,
+        };
+        if limit < tolerance.limit {
+            let arithmetic =
+                "a release that is late or repeated deletes the key of the next holder".to_owned();
+            *tolerance = Tolerance { limit, arithmetic, uncounted: Span::LONGEST, ..*tolerance };
+        }
+    }
+
+    fn with_expiry(&self, ttl: Span) -> Vec<Tolerance> {
         let tolerance = |hazard, (limit, arithmetic)| Tolerance {
             hazard,
             limit,
@@ -137,7 +167,7 @@ impl LeaseTiming {
     }
 
     /// Whether an acquire may succeed after the time-out of a silent server.
-    fn succeeds_at_timeout(&self) -> bool {
+    pub fn succeeds_at_timeout(&self) -> bool {
         self.waits_for_silent_server && self.request_timeout <= self.acquire_timeout
     }
 

@@ -141,7 +141,7 @@ impl Scope<'_> {
         if tenure.was_revived {
             Phase::Unknown
         } else if tenure.promised.is_none() && self.state.has_store(tenure.lock) {
-            if has_stopped { Phase::Over } else { Phase::Promised }
+            if has_stopped || self.arrives_expired(tenure) { Phase::Over } else { Phase::Promised }
         } else if tenure.promised.is_some() && tenure.lapsed.is_none_or(|at| at > met) {
             Phase::Promised
         } else if has_stopped || !belief.has_deadline || self.arrives_expired(tenure) {
@@ -155,7 +155,9 @@ impl Scope<'_> {
     pub(super) fn arrives_expired(&self, tenure: &Tenure) -> bool {
         let rules = self.state.rules();
         let may_do_so = rules.features.service_level.is_some() && rules.claim(USABLE_LEASE).is_none();
-        may_do_so && tenure.belief.since == Some(self.to) && tenure.lapsed.is_some()
+        // Votes that come far apart may run out without ever forming a grant.
+        let has_ended = tenure.lapsed.is_some() || tenure.promised.is_none() && tenure.has_run_out;
+        may_do_so && tenure.belief.since == Some(self.to) && has_ended
     }
 
     /// Whether the tenure was used after its rightful end. An owner that the lock let down is not to blame.

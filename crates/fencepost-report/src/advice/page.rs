@@ -208,7 +208,9 @@ fn modelled(advice: &Advice, advised: &AdviceResult) -> Markup {
                 dt { (chosen.preset.name) }
                 dd {
                     "Follows " (chosen.preset.follows) "."
-                    @if !chosen.preset.not_modelled.is_empty() { " Not modelled:" ul { @for left_out in chosen.preset.not_modelled { li { (left_out) } } } }
+                    @for (heading, differences) in [(" Not modelled:", chosen.preset.other_differences()), (" Not modelled, and may hide harm:", chosen.preset.may_hide_harm())] {
+                        @if !differences.is_empty() { (heading) ul { @for left_out in differences { li { (left_out) } } } }
+                    }
                 }
             }
         }

@@ -23,7 +23,16 @@ use fencepost_sim::{ClientContext, SimSystem};
 use std::rc::Rc;
 
 /// The settings of `redis-failover` that the semaphore and the read-write lock do not inherit.
-const LEFT_OUT: &[&str] = &["fencing", "fence-epoch", "reentrant", "wait-by", "reuse-value", "replicas"];
+const LEFT_OUT: &[&str] = &[
+    "fencing",
+    "fence-epoch",
+    "reentrant",
+    "wait-by",
+    "reuse-value",
+    "late-grant",
+    "owner-check",
+    "replicas",
+];
 
 settings! {
     /// The setting that gives the semaphore and the read-write lock on Redis either one server or a primary

@@ -22,9 +22,10 @@ fn page(preset: &Preset) -> Page {
         .row("by default", by_default(preset));
     let describe =
         |option: &PresetOption| format!("{}. In the model: {}", with_default(&option.spec), option.mapped_to);
-    let differences = preset.not_modelled.iter().map(|what| ("-", (*what).to_owned()));
+    let listed = |differences: &'static [&str]| differences.iter().map(|what| ("-", (*what).to_owned()));
     page.section("Options", preset.options.iter().map(|option| (option.spec.name, describe(option))))
-        .section("Differences from the library", differences)
+        .section("Differences from the library", listed(preset.other_differences()))
+        .section("Differences that may hide harm", listed(preset.may_hide_harm()))
 }
 
 /// Describes the simulated lock and settings that a library preset maps to with its default options.
