@@ -36,6 +36,8 @@ mod rules;
 mod sometimes;
 mod state;
 
+#[doc(hidden)]
+pub use assumptions::STOPPED_RENEWAL;
 pub use findings::Findings;
 pub use judge::Judge;
 pub use needs::Needs;

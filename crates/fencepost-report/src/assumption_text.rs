@@ -1,6 +1,7 @@
 //! Says in a sentence which of a lock's assumptions did not hold, and by how much.
 
 use crate::formatting::{distinct, in_words};
+use fencepost_check::STOPPED_RENEWAL;
 use fencepost_model::{Assumption, Exceeded, Quantity, Span};
 
 /// Describes how the lock's assumptions were exceeded, without a full stop. Each fact is mentioned once.
@@ -22,6 +23,11 @@ fn describe(exceeded: &Exceeded) -> String {
             format!("{by} was suspended, and its clock did not count that time ({size})")
         }
         Assumption::OwnerObeysDeadline => format!("{by} ignored its deadline"),
+        Assumption::RenewalsGetThrough if by.starts_with(STOPPED_RENEWAL) => {
+            format!(
+                "{by} stopped at its first error, and did not resume when the store could be reached again"
+            )
+        }
         Assumption::RenewalsGetThrough => format!("{by} did not reach the store for too long ({size})"),
         Assumption::WorkWithinLease => format!("{by} worked for longer than its lease ({size})"),
         Assumption::DurableNodes => format!("{by} lost data in a restart"),

@@ -56,6 +56,9 @@ use fencepost_model::{
 };
 use std::collections::BTreeSet;
 
+/// Precedes the owner's name in [`Exceeded::by`] if its renewal ended at an error, although the store came back.
+pub const STOPPED_RENEWAL: &str = "the renewal of ";
+
 /// Whether a violation is inside the lock's claims, and if not, which assumptions were exceeded. Refers to
 /// owners and machines by id; `resolve` looks up their names.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -81,6 +84,8 @@ enum ExcessCause {
     /// A setting of the lock, by name.
     Setting(&'static str),
     Owner(OwnerId),
+    /// This owner's renewal, which ended at its first error.
+    StoppedRenewal(OwnerId),
     Process(ProcessId),
     Machine(MachineId),
     Machines(MachineId, MachineId),
@@ -340,6 +345,7 @@ impl ExcessCause {
             ExcessCause::Setting(name) => format!("`{name}`"),
             ExcessCause::Resource => resource().to_owned(),
             ExcessCause::Owner(owner) => roster.owner(owner).to_owned(),
+            ExcessCause::StoppedRenewal(owner) => format!("{STOPPED_RENEWAL}{}", roster.owner(owner)),
             ExcessCause::Process(process) => roster.process(process).to_owned(),
             ExcessCause::Machine(machine) => roster.machine(machine).to_owned(),
             ExcessCause::Machines(first, second) => {

@@ -3,7 +3,7 @@
 use super::{ExcessCause, Scope};
 use crate::Tenure;
 use fencepost_model::property_name::EXCLUSIVE_GRANT;
-use fencepost_model::{Assumption, Instant, Span, TenureId};
+use fencepost_model::{AfterOutage, Assumption, Instant, Span, TenureId};
 
 pub(super) fn pause_past_deadline(scope: &Scope<'_>, tenure: TenureId) -> Option<(Span, ExcessCause)> {
     let owner = scope.state.tenure(tenure)?.owner();
@@ -85,7 +85,23 @@ pub(super) fn longest_silence(scope: &Scope<'_>, id: TenureId) -> Option<(Span, 
     let tenure = scope.state.tenure(id)?;
     let attempt = scope.state.attempt(tenure.attempt)?;
     let still_waiting = end_of_belief(scope, id)?.since(attempt.heard);
-    Some((attempt.longest_silence.max(still_waiting), ExcessCause::Owner(tenure.owner())))
+    let has_stopped = still_waiting >= attempt.longest_silence
+        && has_stopped_renewing(scope, tenure, attempt.heard, end_of_belief(scope, id)?);
+    let cause = if has_stopped { ExcessCause::StoppedRenewal } else { ExcessCause::Owner };
+    Some((attempt.longest_silence.max(still_waiting), cause(tenure.owner())))
+}
+
+/// Whether a silence from `heard` to `end` has outlasted its fault, in a lock whose renewal ends at its first error.
+fn has_stopped_renewing(scope: &Scope<'_>, tenure: &Tenure, heard: Instant, end: Instant) -> bool {
+    let (health, moment) = (scope.state.health(), Span(1));
+    scope.state.rules().features.service_level.is_some_and(|level| {
+        level.after_outage == AfterOutage::MayExpire
+            && level.max_hold.is_none_or(|limit| heard + level.lease < scope.from + limit)
+            && tenure.lapsed.is_some_and(|lapsed| heard < lapsed)
+            && health.clock_changed < Some(heard)
+            && health.disturbances_after(heard) > 0
+            && health.longest_calm(end, moment, level.recovery) == moment
+    })
 }
 
 /// The time for which the owner thought it held the lock. Messages still in flight after that fall under
