@@ -217,7 +217,7 @@ fn compare_finds_the_operations_that_take_a_lock_from_its_holder() {
         let is_told = lock.features().loss_notice;
         let has_lease = lock.lease().is_some();
         let what_if = WhatIf { catalogue: &CATALOGUE, runtime: Runtime::best(), stop: &StopFlag::default() };
-        let results = OperationResult::of_all(what_if, &JobRow { job: Job::default(), lock, cure_of: None });
+        let results = OperationResult::of_all(what_if, &JobRow::named(Job::default(), lock));
         assert!(results.len() > 4, "{variant}");
         for OperationResult { id, effect, safe_way, .. } in results {
             let vanishes = ["delete-lock", "flush", "empty-disks", "restore"].contains(&&*id)

@@ -5,10 +5,12 @@
 //! | module | contents |
 //! | --- | --- |
 //! | `request.rs`, `rows.rs`, `file/` | the question: a job and its locks, from the command line or a job file |
+//! | `kind.rs` | the kinds of job, each with its harm and its fixes |
 //! | `scenarios/` | the only writer of a job's scenarios |
 //! | `margins/` | the faults that a lock tolerates |
 //! | `changes/`, `trials/` | the settings and cures that a user could take, and the runs that confirm one |
-//! | `mixed.rs`, `operations.rs` | runs with several kinds of fault, and with maintenance |
+//! | `lock_facts/` | the tokens, outages and cost of a lock |
+//! | `mixed.rs`, `operations.rs`, `mistake.rs` | runs with several kinds of fault, with maintenance, and with a mistake |
 //! | `answer/` | the result, with the headroom and the choice |
 //! | `guard/` | floors and baselines |
 //! | `views/` | the results of `advise` and `remedies` |
@@ -18,8 +20,11 @@ mod changes;
 mod compat;
 pub mod file;
 pub mod guard;
+mod kind;
+mod lock_facts;
 mod margins;
 mod missing;
+mod mistake;
 mod mixed;
 mod operations;
 mod request;
@@ -32,17 +37,23 @@ mod views;
 
 pub use answer::choice::{Choice, Objection, is_for_production};
 pub use answer::headroom::FaultHeadroom;
+pub use answer::picks::{Pick, Picks, Rule};
 pub use answer::{JobAnswer, RowAnswer};
+pub use changes::fixes::Fix;
+pub use kind::JobKind;
+pub use lock_facts::{AcquireCost, LockFacts, ServerLoss, Tokens};
 pub use margins::hazard::HazardFacts;
 pub use margins::limits::{ColumnLimit, GuardedHarm, LockLimits};
+pub use margins::other_harms::FamilyMargin;
 pub use margins::safety::{Safety, breaks_a_promise, fails_by_itself, risk_behind, unsafe_harms};
 pub use margins::table::Workbench;
 pub use margins::what_if::{Tolerated, WhatIf};
+pub use mistake::MistakeResult;
 pub use mixed::MixedFaults;
 pub use operations::{OperationEffect, OperationResult};
 pub use request::{Request, Wanted};
 pub use rows::{JobRow, named_variants};
-pub use scenarios::faults::JobScenario;
+pub use scenarios::faults::{JobScenario, LARGEST_DRIFT};
 pub use scenarios::times::work_under;
 pub use trials::widening::{ShorterOutage, Widening};
 pub use views::{advise, remedies};
@@ -75,13 +86,19 @@ pub fn answer(
 ) -> Result<JobAnswer, ReplayError> {
     let on_run = |event: &RunEvent| on_event(JobEvent::RandomRuns(event));
     let on_search = |done, of| on_event(JobEvent::Searches { done, of });
-    let job = SearchedJob::search(&request.rows, bench, &on_run, &on_search)?;
+    let job = SearchedJob::search(request, bench, &on_run, &on_search)?;
     let mut answer = JobAnswer::of_table(request, &job);
+    if answer.compares_locks {
+        answer.add_facts(&job);
+    }
     on_event(JobEvent::Table(&job.table, &answer));
 
     if let Some(guard) = request.guard() {
         let advised = answer.add_headroom(&job, &guard.job)?;
         answer.guard = Some(guard.judge(&job, &answer.named_limits(), &advised)?);
+    }
+    if wanted == Wanted::Everything && !answer.compares_locks {
+        answer.add_facts(&job);
     }
     if wanted > Wanted::Table {
         answer.add_further_runs(&job, wanted, &|done, of| on_event(JobEvent::FurtherRuns { done, of }));

@@ -1,7 +1,8 @@
 //! Runs a lock under mixed faults, as `verify` draws them. The grid has only one kind of fault at a time.
 
+use crate::kind::JobKind;
 use crate::margins::what_if::WhatIf;
-use crate::rows::JobRow;
+use crate::rows::{JobRow, USUAL_WORKLOAD};
 use crate::scenarios::times::Times;
 use fencepost_model::Span;
 use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
@@ -31,11 +32,14 @@ pub struct MixedFaults {
 impl MixedFaults {
     /// `None` if the runs were stopped.
     pub fn of(WhatIf { catalogue, runtime, stop }: WhatIf<'_>, row: &JobRow) -> Option<MixedFaults> {
-        let lock = with_short_lease(&row.lock, &catalogue.vocabulary()).unwrap_or_else(|| row.lock.clone());
+        let short = with_short_lease(&row.lock, &catalogue.vocabulary());
+        let lock = JobRow { lock: short.unwrap_or_else(|| row.lock.clone()), ..row.clone() }.simulated();
         let scenario = named_locks::alone(catalogue, &lock).ok()?;
         let mut subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
         let work = row.job.work.map(|_| scaled_work(row, &lock));
-        subject.job = Job { work, ..row.job };
+        // The usual job stands for any update of a row, so its runs have all workloads.
+        let is_usual = row.kind() == JobKind::Row && row.workload() == USUAL_WORKLOAD;
+        subject.job = Job { work, workload: (!is_usual).then(|| row.workload()), ..row.job };
         let limits =
             SearchLimits { effort: Effort::times(EFFORT).ok(), partition: None, jobs: NonZero::new(1) };
         let tally = Verifier::new(catalogue, &subject, runtime).search(limits, &|_, _| stop.is_raised());

@@ -39,6 +39,9 @@ pub struct OperationResult {
     pub seed: u64,
     /// The first careful procedure that did no harm; `None` if there is none, or no need for one.
     pub safe_way: Option<String>,
+    /// Whether the operation has struck the job's data too, because that is in the lock's database.
+    #[serde(default)]
+    pub strikes_data: bool,
     /// The scenario of the operation, which is stored as a file of its own.
     #[serde(skip)]
     pub scenario: String,
@@ -71,6 +74,7 @@ impl OperationResult {
             effect,
             seed,
             safe_way: careful.iter().find(is_safe).map(|it| it.words.clone()),
+            strikes_data: operator.strikes_data(&operation.careless),
             scenario,
         })
     }

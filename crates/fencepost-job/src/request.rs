@@ -4,15 +4,17 @@ use crate::changes::cures::with_cures;
 use crate::file::LoadedJob;
 use crate::guard::judge::Guard;
 use crate::guard::writing::{Accept, new_file, with_floors};
+use crate::kind::{JobKind, check_kinds};
 use crate::margins::limits::LockLimits;
 use crate::rows::{JobRow, untested_workload};
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::{Times, work_under};
-use fencepost_model::{FaultKind, Span};
+use fencepost_model::{Commit, FaultKind, Span};
 use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_scenario::{Job, Variant, parse};
 use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::{Catalogue, Harm, Refused, SelectedScenario, Selection};
+use std::collections::BTreeSet;
 use std::path::Path;
 
 /// The number of renewals in one lease beyond which they take most of the time.
@@ -37,6 +39,8 @@ pub struct Request {
     pub rows: Vec<JobRow>,
     /// Whether the user has named the locks, and so presumably runs them.
     pub are_named: bool,
+    /// The command line that asks this question; `None` if there is none.
+    pub command: Option<String>,
     /// Sentences about values that are not used as given.
     pub(crate) notes: Vec<String>,
     source: Source,
@@ -54,13 +58,16 @@ impl Request {
         let mut notes =
             Vec::from_iter(apply_job(&job, &mut locks, &vocabulary)?.into_iter().map(|(_, note)| note));
         notes.extend(named.iter().zip(&locks).filter_map(|(before, lock)| side_effects(&job, before, lock)));
-        let rows = Vec::from_iter(locks.into_iter().map(|lock| JobRow { job, lock, cure_of: None }));
+        let job = with_one_work(job, &locks);
+        let rows = Vec::from_iter(locks.into_iter().map(|lock| JobRow::named(job, lock)));
+        check_kinds(&rows)?;
         let source = Source::Locks(new_file(named, &rows, &vocabulary));
         Ok(Request::new(catalogue, rows, notes, source))
     }
 
     pub fn of_file(catalogue: &Catalogue, guard: Guard) -> Result<Request, Refused> {
         let (rows, mut notes) = (guard.job.rows(catalogue)?, guard.job.notes.clone());
+        check_kinds(&rows)?;
         // A guard reports these places itself.
         notes.extend(guard.job.unchecked.iter().filter(|_| !guard.judges()).map(|it| it.sentence()));
         Ok(Request::new(catalogue, rows, notes, Source::File(Box::new(guard))))
@@ -72,7 +79,8 @@ impl Request {
         let can_be_recommended = |row: &JobRow| {
             row.is_shipped_model(catalogue)
                 && row.lock.lease().is_none_or(|lease| JOB_TIMES.contains(&lease))
-                && !row.lock.is_semaphore()
+                && row.kind() == JobKind::Row
+                && row.job.mistake.is_none()
                 && untested_workload(&row.job).is_none()
         };
         let source = Source::Locks(file.text.clone());
@@ -89,12 +97,32 @@ impl Request {
 
     fn new(catalogue: &Catalogue, rows: Vec<JobRow>, mut notes: Vec<String>, source: Source) -> Request {
         notes.extend(rows.iter().find_map(shortened_work));
-        let mut request = Request { rows, are_named: true, notes, source };
-        // A file with floors runs in CI, where cures would only cost time. For another workload, they would mislead.
-        if !request.is_judged() && untested_workload(&request.rows[0].job).is_none() {
+        let mut request = Request { rows, are_named: true, command: None, notes, source };
+        // A file with floors runs in CI, where cures would only cost time.
+        if !request.is_judged() {
             request.rows = with_cures(&request.rows, &catalogue.vocabulary());
         }
         request
+    }
+
+    /// Whether the answer opens with a table about the locks themselves.
+    pub fn compares_locks(&self) -> bool {
+        let is_about_locks = |row: &JobRow| {
+            matches!(row.kind(), JobKind::Row | JobKind::Repeatable)
+                && row.job.mistake.is_none()
+                && row.lock.commit != Commit::AfterRelease
+        };
+        let named = self.rows.iter().filter(|row| row.cure_of.is_none());
+        !self.is_judged() && named.count() > 1 && self.rows.iter().all(is_about_locks)
+    }
+
+    /// The rows that need the margins from which two clients hold their lock.
+    pub(crate) fn rows_with_two_holders(&self) -> Vec<String> {
+        let is_needed = |row: &&JobRow| match row.kind() {
+            JobKind::Repeatable | JobKind::Pool | JobKind::Leader => true,
+            _ => self.compares_locks() && row.cure_of.is_none(),
+        };
+        self.rows.iter().filter(is_needed).map(|row| row.lock.name.clone()).collect()
     }
 
     /// `None` unless the job comes from a file.
@@ -122,7 +150,10 @@ impl Request {
     /// Faults may do any harm outside the claims, but the work alone may not.
     pub fn selection(&self, catalogue: &Catalogue, folder: &Path) -> Result<Selection, Refused> {
         let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
-        for (kind, id, _) in JobScenario::ALL {
+        let has_data = self.rows[0].kind().has_data();
+        for (kind, id, _) in
+            JobScenario::ALL.iter().filter(|it| has_data || it.0 != JobScenario::HolderCutOff)
+        {
             let called = folder.join(format!("{id}.toml")).display().to_string();
             let scenario = parse(id, &called, &kind.text(&self.rows, &vocabulary), &vocabulary)?;
             let lacks_target =
@@ -137,13 +168,26 @@ impl Request {
             });
         }
         selection.expect_nothing(catalogue);
+        // A job that can do harm without a fault has a fix for that, which is an ordinary answer.
+        let is_harmful =
+            |row: &JobRow| row.kind() == JobKind::Tick || row.lock.commit == Commit::AfterRelease;
+        let allows_damage = self.rows.iter().any(is_harmful);
         let calm =
             selection.scenarios.iter_mut().filter(|chosen| chosen.scenario.id == JobScenario::Work.word());
         for allowed in calm.flat_map(|chosen| chosen.scenario.expect.may_break.values_mut()) {
-            allowed.retain(|property| Harm::of_property(property) > Harm::Exclusion);
+            allowed.retain(|property| match Harm::of_property(property) {
+                Harm::Data => allows_damage,
+                harm => harm > Harm::Exclusion,
+            });
         }
         Ok(selection)
     }
+}
+
+/// The usual work follows the lease. Locks with different leases all get that of the shortest.
+fn with_one_work(job: Job, locks: &[Variant]) -> Job {
+    let all = BTreeSet::from_iter(locks.iter().map(|lock| work_under(&job, lock)));
+    if all.len() > 1 { Job { work: all.first().copied(), ..job } } else { job }
 }
 
 fn shortened_work(row: &JobRow) -> Option<String> {

@@ -1,8 +1,14 @@
 //! The rows of a comparison: the locks that the user has named, each followed by its cures.
 
-use fencepost_scenario::{Job, Variant};
+use crate::changes::fixes::Fix;
+use crate::kind::JobKind;
+use crate::missing::{is_set_to, span_of};
+use fencepost_model::{Gate, Span, UseCase};
+use fencepost_scenario::{JOB_WORKLOADS, Job, Variant};
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
+
+pub(crate) const USUAL_WORKLOAD: &str = "register";
 
 /// A lock that has taken the numbers of its job.
 #[derive(Clone)]
@@ -11,6 +17,8 @@ pub struct JobRow {
     pub lock: Variant,
     /// The named lock for which this row tries a cure; `None` if the user has named this one.
     pub cure_of: Option<String>,
+    /// The changes that lead from the named lock to this row.
+    pub fixes: Vec<Fix>,
 }
 
 /// Finds the locks that these words name, each once.
@@ -37,6 +45,49 @@ pub fn named_variants(
 }
 
 impl JobRow {
+    pub fn named(job: Job, lock: Variant) -> JobRow {
+        JobRow { job, lock, cure_of: None, fixes: Vec::new() }
+    }
+
+    pub fn kind(&self) -> JobKind {
+        JobKind::of_row(self)
+    }
+
+    /// The name of the workload in its scenarios.
+    pub(crate) fn workload(&self) -> &'static str {
+        match (self.kind(), self.job.workload) {
+            (kind @ (JobKind::Tick | JobKind::Pool), _) => kind.word(),
+            (_, None) => USUAL_WORKLOAD,
+            (_, Some(name)) => JOB_WORKLOADS.iter().find(|(own, _)| *own == name).map_or(name, |(_, it)| it),
+        }
+    }
+
+    pub(crate) fn use_case(&self) -> Option<UseCase> {
+        UseCase::of(self.workload())
+    }
+
+    /// Whether an operation that loses the commits of the lock's database loses the job's data too.
+    pub(crate) fn keeps_data_with_lock(&self) -> bool {
+        let is_possible = self.kind().has_data() && self.lock.commit.is_at_once();
+        is_possible && ["unstated", "here"].iter().any(|place| is_set_to(&self.lock, "data", *place))
+    }
+
+    /// The lock as the job runs it: with a provider to call, a client that uses no slow grant, and the data in the
+    /// lock's database if a failover can strike that.
+    pub(crate) fn simulated(&self) -> Variant {
+        let mut lock = self.lock.clone();
+        if self.kind() == JobKind::Call {
+            lock.provider.get_or_insert(Gate::None);
+        }
+        if span_of(&lock, "grant-timeout") == Some(Span::ZERO) {
+            lock.settings.set("grant-timeout", lock.settings.span("command-timeout").into());
+        }
+        if self.keeps_data_with_lock() && lock.server_count() > 1 {
+            lock.settings.set("data", "here".into());
+        }
+        lock
+    }
+
     /// Whether the lock can be run beyond its table. Nothing supervises those runs, and a user's own code may end the
     /// process. A real system would take minutes.
     pub fn is_shipped_model(&self, catalogue: &Catalogue) -> bool {
@@ -44,9 +95,9 @@ impl JobRow {
     }
 }
 
-/// The workload that a job names, if the runs have another one. They update one row.
+/// The workload that a job names, if the runs of `advise` and `remedies` have another one. They update one row.
 pub(crate) fn untested_workload(job: &Job) -> Option<&'static str> {
-    job.workload.filter(|name| *name != "register")
+    job.workload.filter(|name| ![USUAL_WORKLOAD, JobKind::Row.word()].contains(name))
 }
 
 impl std::fmt::Debug for JobRow {

@@ -111,6 +111,7 @@ pub(crate) fn in_words(span: Span) -> String {
 pub(crate) fn as_set(span: Span) -> String {
     match span.as_nanos() / 1_000 {
         micros @ ..1_000_000 => format!("{} ms", decimal(micros, 3)),
+        micros if micros % 3_600_000_000 == 0 => format!("{} h", micros / 3_600_000_000),
         micros if micros > 60_000_000 && micros % 60_000_000 == 0 => format!("{} min", micros / 60_000_000),
         micros => format!("{} s", decimal(micros, 6)),
     }

@@ -232,8 +232,14 @@ impl Catalogue {
     }
 
     /// The error for a name that is no lock, real system or preset, with or without `-fenced`.
-    pub(crate) fn unknown_lock(&self, noun: &'static str, name: &str) -> Refused {
+    pub(crate) fn unknown_lock(
+        &self,
+        noun: &'static str,
+        name: &str,
+        other_names: impl IntoIterator<Item = &'static str>,
+    ) -> Refused {
         let names = self.systems.iter().map(|it| it.name).chain(self.presets.iter().map(|it| it.name));
+        let names = names.chain(other_names);
         let (lock, cure) = Cure::split(name);
         let lack = match cure.filter(|_| self.system(lock).is_some() || self.is_preset(lock)) {
             Some(Cure::Fence) => "has no fencing tokens",

@@ -123,16 +123,21 @@ fn early_expiry(job: &Job, lock: &Variant) -> Option<String> {
     }
 }
 
+/// The time for which a client of this lock waits for an answer; `None` if the lock has no such setting.
+pub fn request_timeout(catalogue: &Catalogue, lock: &Variant) -> Option<Span> {
+    let plan = named_locks::alone(catalogue, lock).ok()?.plan(&lock.name, 0);
+    Some(Rules::of(&lock.descriptor, &plan).request_timeout()).filter(|limit| *limit > Span::ZERO)
+}
+
 fn late_answers(job: &Job, catalogue: &Catalogue, lock: &Variant) -> Option<String> {
     let round_trip = job.latency?.saturating_mul(2);
-    let plan = named_locks::alone(catalogue, lock).ok()?.plan(&lock.name, 0);
-    let limit = Rules::of(&lock.descriptor, &plan).request_timeout();
+    let limit = request_timeout(catalogue, lock)?;
     let is_limit = |(spec, value): &(SettingSpec, SettingValue)| {
         *value == limit.into() && spec.name.to_lowercase().contains("timeout")
     };
     let option = lock.options().into_iter().find(is_limit);
     let option = option.map_or("that".to_owned(), |(spec, _)| format!("`{}`", spec.name));
-    (Span::ZERO < limit && limit < round_trip).then(|| {
+    (limit < round_trip).then(|| {
             format!("a round trip of {round_trip} outlasts the lock's time-out of {limit}: raise {option} in a job file")
         })
 }

@@ -17,7 +17,7 @@ impl Progress {
 
     /// Starts a bar that counts something else than runs.
     pub fn counting(noun: &'static str, is_shown: bool) -> Progress {
-        let template = "{bar:30} {human_pos} of {human_len} {prefix} · {per_sec} · {eta} left";
+        let template = "{bar:30} {human_pos} of {human_len} {prefix} · {per_sec:0} · {eta} left";
         Progress::styled(template, noun, is_shown)
     }
 

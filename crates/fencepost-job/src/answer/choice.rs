@@ -1,14 +1,17 @@
 //! Recommends a row of a job. It has to be safe in the whole table and under mixed faults.
 
+use super::picks::{FOR_CORRECT_DATA, FOR_DOUBLE_WORK, Pick, Picks};
 use super::{JobAnswer, RowAnswer};
+use crate::kind::JobKind;
 use crate::margins::safety::{Safety, breaks_a_promise, fails_by_itself};
-use fencepost_explore::grid::{GridLock, GridTable, Harm};
+use crate::margins::what_if::Tolerated;
+use fencepost_explore::grid::{GridLock, GridTable};
 use fencepost_model::Gate;
 use fencepost_model::compat::LOCKS;
 use serde::{Deserialize, Serialize};
 
 /// The recommendation, or the reason why there is none. Numbers are indexes of rows.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Choice {
     Take(usize),
@@ -30,6 +33,7 @@ pub enum Objection {
     BreaksPromise,
     Contradiction,
     UncheckedWrites,
+    NoFixForPool,
     MixedFaultsNotTried,
     /// The text is that of [`MixedFaults::objection`](crate::MixedFaults::objection).
     MixedFaults(String),
@@ -43,34 +47,53 @@ pub fn is_for_production(lock: &str) -> bool {
 }
 
 impl JobAnswer {
-    /// A lock that needs no change comes first. Then come those without a flaw, those that exist as a product, and the one
-    /// that was named first.
+    /// Of rows that tie, the recommendation is one that exists as a product, and then the one with the fewest servers.
     pub(crate) fn choose(&mut self, table: &GridTable) {
         for (row, lock) in self.rows.iter_mut().zip(&table.locks) {
             let untested = self.untested_workload.clone().map(Objection::UntestedWorkload);
-            row.objection = untested.or_else(|| objection(table, lock, row));
+            row.objection = untested.or_else(|| match self.kind {
+                JobKind::Repeatable => objection_to_lock(table, lock, row),
+                JobKind::Pool => objection_to_lock(table, lock, row).or(Some(Objection::NoFixForPool)),
+                _ => objection(table, lock, row),
+            });
         }
         let rows = || self.rows.iter().zip(&table.locks).enumerate();
-        let best = rows().filter(|(_, (row, _))| row.objection.is_none()).min_by_key(|(_, (row, lock))| {
-            (
-                row.cure_of.is_some(),
-                stalls_by_itself(lock) || row.has_bug(),
-                !is_for_production(&lock.head.lock),
-            )
+        let fit =
+            Vec::from_iter(rows().filter(|(_, (row, _))| row.objection.is_none()).map(|(index, _)| index));
+        let picks = if self.kind.has_data() {
+            let has_margins = |row: &RowAnswer| !row.two_holders.is_empty();
+            let sound = rows()
+                .filter(|(_, (row, lock))| has_margins(row) && objection_to_lock(table, lock, row).is_none());
+            let sound = sound.map(|(index, _)| index).collect();
+            Picks {
+                double_work: Pick::among(self, table, sound, FOR_DOUBLE_WORK),
+                correct_data: Pick::among(self, table, fit, FOR_CORRECT_DATA),
+            }
+        } else {
+            Picks { double_work: Pick::among(self, table, fit, FOR_DOUBLE_WORK), ..Picks::default() }
+        };
+        let tied = if self.kind.has_data() { &picks.correct_data.rows } else { &picks.double_work.rows };
+        let best = tied.iter().copied().min_by_key(|index| {
+            let head = &table.locks[*index].head;
+            (!is_for_production(&head.lock), head.job.map(|job| job.servers))
         });
-        let nearest = rows().min_by_key(|(_, (row, _))| match row.objection {
-            Some(Objection::NotSafe) => 2,
-            Some(Objection::NotKnown) => 1,
-            _ => 0,
+        let nearest = rows().min_by_key(|(_, (row, _))| {
+            let distance = match row.objection {
+                Some(Objection::NotSafe) => 2,
+                Some(Objection::NotKnown) => 1,
+                _ => 0,
+            };
+            (distance, &row.name)
         });
         let is_hopeless = rows().all(|(_, (row, lock))| {
             row.objection == Some(Objection::NotSafe) && fails_by_itself(table, lock)
         });
         self.choice = match best {
-            Some((index, _)) => Some(Choice::Take(index)),
+            Some(index) => Some(Choice::Take(index)),
             None if is_hopeless => Some(Choice::NoExclusion),
             None => nearest.map(|(index, _)| Choice::Nearest(index)),
         };
+        self.picks = Some(picks);
     }
 }
 
@@ -82,20 +105,28 @@ impl RowAnswer {
 }
 
 fn objection(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Objection> {
-    Some(match (Safety::of(table, lock), &row.mixed) {
-        (Safety::NotSafe(_), _) => Objection::NotSafe,
-        (Safety::NotKnown, _) => Objection::NotKnown,
-        _ if !lock.head.defects.is_empty() => Objection::PlantedBug,
-        _ if fails_by_itself(table, lock) => Objection::FailsByItself,
-        _ if breaks_a_promise(lock) => Objection::BreaksPromise,
-        _ if !row.contradictions.is_empty() => Objection::Contradiction,
+    Some(match (Safety::of(table, lock), flaw(table, lock, row), &row.mixed) {
+        (Safety::NotSafe(_), ..) => Objection::NotSafe,
+        (Safety::NotKnown, ..) => Objection::NotKnown,
+        (_, Some(flaw), _) => flaw,
         _ if lock.head.gate == Gate::None.word() => Objection::UncheckedWrites,
-        (_, None) => Objection::MixedFaultsNotTried,
-        (_, Some(mixed)) => Objection::MixedFaults(mixed.objection.clone()?),
+        (.., None) => Objection::MixedFaultsNotTried,
+        (.., Some(mixed)) => Objection::MixedFaults(mixed.objection.clone()?),
     })
 }
 
-fn stalls_by_itself(lock: &GridLock) -> bool {
-    let mut margins = lock.cells.iter().flatten().filter_map(|cell| cell.margin_of(Harm::Progress));
-    margins.any(|(margin, _)| margin.fault.is_none())
+/// The reason against a lock for a job that can bear two holders under a fault.
+fn objection_to_lock(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Objection> {
+    let is_unknown = row.two_holders.iter().any(|it| matches!(it.tolerated, Tolerated::Unknown(_)));
+    flaw(table, lock, row).or(is_unknown.then_some(Objection::NotKnown))
+}
+
+fn flaw(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Objection> {
+    let flaws = [
+        (!lock.head.defects.is_empty(), Objection::PlantedBug),
+        (fails_by_itself(table, lock), Objection::FailsByItself),
+        (breaks_a_promise(lock), Objection::BreaksPromise),
+        (!row.contradictions.is_empty(), Objection::Contradiction),
+    ];
+    flaws.into_iter().find_map(|(has_it, flaw)| has_it.then_some(flaw))
 }

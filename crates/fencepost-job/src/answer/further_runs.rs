@@ -4,6 +4,7 @@ use super::{JobAnswer, RowAnswer};
 use crate::margins::limits::ColumnLimit;
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
+use crate::mistake::MistakeResult;
 use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
 use crate::request::Wanted;
@@ -62,6 +63,9 @@ impl JobAnswer {
             on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, all.len() as u64);
         });
         self.rows.iter_mut().for_each(|row| row.widenings.sort_by_key(|it| it.faults));
+        let mut named = job.rows.iter().filter(|row| row.is_shipped_model(job.what_if.catalogue));
+        let mistaken = named.find_map(|row| Some((row, MistakeResult::stated_by(row)?)));
+        self.mistake = mistaken.and_then(|(row, mistake)| MistakeResult::of(job.what_if, row, mistake));
         self.omits_trials = wanted < Wanted::Everything;
     }
 }
@@ -76,7 +80,8 @@ fn tasks(answer: &RowAnswer, wanted: Wanted) -> Vec<Task> {
     if answer.cure_of.is_none() && answer.contradictions.is_empty() {
         let needs_fault =
             |it: &&ColumnLimit| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.fault.is_some());
-        tasks.extend(answer.limits.of_data().filter(needs_fault).map(|it| Task::Widen(it.faults)));
+        let columns = answer.limits.of_data().filter(|it| it.faults != FaultFamily::Drift);
+        tasks.extend(columns.filter(needs_fault).map(|it| Task::Widen(it.faults)));
         tasks.push(Task::ShortenOutage);
     }
     tasks

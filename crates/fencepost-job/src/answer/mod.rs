@@ -3,22 +3,30 @@
 pub(crate) mod choice;
 pub(crate) mod further_runs;
 pub(crate) mod headroom;
+pub(crate) mod picks;
 
+use crate::changes::fixes::Fix;
 use crate::guard::GuardResult;
+use crate::kind::JobKind;
+use crate::lock_facts::LockFacts;
 use crate::margins::limits::LockLimits;
+use crate::margins::other_harms::FamilyMargin;
 use crate::margins::table::SearchedJob;
+use crate::mistake::MistakeResult;
 use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
 use crate::request::Request;
-use crate::rows::{JobRow, untested_workload};
+use crate::rows::JobRow;
 use crate::trials::widening::{ShorterOutage, Widening};
 use choice::{Choice, Objection};
-use fencepost_explore::grid::{FaultFamily, GridTable};
-use fencepost_model::Span;
-use fencepost_sweep::Refused;
-use fencepost_sweep::job::contradictions;
+use fencepost_explore::grid::{FaultFamily, GridTable, Harm};
+use fencepost_model::{Gate, Span};
+use fencepost_scenario::Variant;
+use fencepost_sweep::job::{contradictions, request_timeout};
 use fencepost_sweep::store::StoredSweep;
+use fencepost_sweep::{Refused, each_in_parallel};
 use headroom::FaultHeadroom;
+use picks::Picks;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -30,7 +38,27 @@ pub struct JobAnswer {
     pub rows: Vec<RowAnswer>,
     /// Sentences about values that were not used as given.
     pub notes: Vec<String>,
-    /// The workload that the job names, if the runs have another one.
+    #[serde(default)]
+    pub kind: JobKind,
+    /// The workload that the job names; `None` if it names none.
+    #[serde(default)]
+    pub workload: Option<String>,
+    /// Whether a holder checks its deadline before it writes.
+    #[serde(default)]
+    pub obeys_deadline: bool,
+    /// The command that gives this answer; `None` if it is not known.
+    #[serde(default)]
+    pub command: Option<String>,
+    /// Whether the answer opens with a table about the locks. Each named row then has its `facts`.
+    #[serde(default)]
+    pub compares_locks: bool,
+    /// The best locks for each need; `None` until they are chosen.
+    #[serde(default)]
+    pub picks: Option<Picks>,
+    /// `None` unless the job states a mistake, and that has been run.
+    #[serde(default)]
+    pub mistake: Option<MistakeResult>,
+    /// Up to format 7, the workload that the job names, if the runs have another one.
     pub untested_workload: Option<String>,
     /// The largest faults that the user has measured.
     pub measured: BTreeMap<FaultFamily, Span>,
@@ -48,7 +76,33 @@ pub struct RowAnswer {
     pub name: String,
     /// The lock for which this row tries a cure; `None` if the user has named it.
     pub cure_of: Option<String>,
+    /// The changes that lead from the named lock to this row. Empty up to format 7.
+    #[serde(default)]
+    pub fixes: Vec<Fix>,
+    /// The fix that guards this row's data, whether the user has it already or not.
+    #[serde(default)]
+    pub guarded_by: Option<Fix>,
+    /// The keys that a job file needs for this row, beyond those of the named lock.
+    #[serde(default)]
+    pub keys: Vec<String>,
     pub limits: LockLimits,
+    /// The margins from which two clients hold the lock. Empty unless the answer needs them.
+    #[serde(default)]
+    pub two_holders: Vec<FamilyMargin>,
+    /// The margins from which a job is never done.
+    #[serde(default)]
+    pub skipped: Vec<FamilyMargin>,
+    #[serde(default)]
+    pub facts: Option<LockFacts>,
+    /// The time after which a client no longer uses the answer to an acquire; `None` if the lock states none.
+    #[serde(default)]
+    pub request_timeout: Option<Span>,
+    /// The warnings of its preset, and the differences from the library that could hide a harm.
+    #[serde(default)]
+    pub warnings: Vec<String>,
+    /// Whether failovers, restores and empty disks of the lock's database have struck the data too.
+    #[serde(default)]
+    pub keeps_data_with_lock: bool,
     /// Sentences about numbers that defeat each other.
     pub contradictions: Vec<String>,
     /// Whether its holder stops working when the lock reports a loss.
@@ -73,10 +127,23 @@ pub struct RowAnswer {
 impl JobAnswer {
     /// Reads the answer off the table, without further runs.
     pub(crate) fn of_table(request: &Request, job: &SearchedJob<'_>) -> JobAnswer {
+        let with_two_holders = request.rows_with_two_holders();
         let of_row = |row: &JobRow| RowAnswer {
             name: row.lock.name.clone(),
             cure_of: row.cure_of.clone(),
-            limits: LockLimits::of(&job.table, job.in_grid(row)),
+            fixes: row.fixes.clone(),
+            guarded_by: Fix::guarding(row),
+            keys: job_file_keys(job, row),
+            limits: LockLimits::of(&job.table, job.in_grid(row), row.kind()),
+            two_holders: match with_two_holders.contains(&row.lock.name) {
+                true => FamilyMargin::of_two_holders(&job.table, job.in_grid(row)),
+                false => Vec::new(),
+            },
+            skipped: FamilyMargin::of_harm(&job.table, job.in_grid(row), Harm::Skipped),
+            facts: None,
+            request_timeout: request_timeout(job.what_if.catalogue, &row.lock),
+            warnings: warnings(&row.lock),
+            keeps_data_with_lock: row.keeps_data_with_lock(),
             contradictions: contradictions(&row.job, job.what_if.catalogue, &row.lock),
             stops_when_told: row.lock.features().loss_notice,
             mixed: None,
@@ -91,10 +158,27 @@ impl JobAnswer {
             are_named: request.are_named,
             rows: job.rows.iter().map(of_row).collect(),
             notes: request.notes.clone(),
-            untested_workload: untested_workload(&job.rows[0].job).map(str::to_owned),
+            kind: job.rows[0].kind(),
+            workload: job.rows[0].job.workload.map(str::to_owned),
+            obeys_deadline: job.rows[0].job.obeys_deadline,
+            command: request.command.clone(),
+            compares_locks: request.compares_locks(),
             measured: request.guard().map(|guard| guard.job.measured()).unwrap_or_default(),
             ..JobAnswer::default()
         }
+    }
+
+    /// Measures each named lock itself.
+    pub(crate) fn add_facts(&mut self, job: &SearchedJob<'_>) {
+        let is_wanted = |row: &JobRow| row.cure_of.is_none();
+        let facts =
+            each_in_parallel(job.rows, job.threads, |row| is_wanted(row).then(|| LockFacts::of(job, row)));
+        self.rows.iter_mut().zip(facts).for_each(|(row, facts)| row.facts = facts);
+    }
+
+    /// The rows that the user has named.
+    pub fn named(&self) -> impl Iterator<Item = &RowAnswer> + Clone {
+        self.rows.iter().filter(|row| row.cure_of.is_none())
     }
 
     /// The answer of a stored run with this table; `None` unless `compare` has made the run.
@@ -107,6 +191,12 @@ impl JobAnswer {
         if answer.rows.len() != table.locks.len() || chosen >= answer.rows.len() {
             let message = format!("the answer in `{}` does not fit its runs", stored.dir.display());
             return Err(Refused::bad(message, "run `fencepost compare` again"));
+        }
+        // Up to format 7, a row's only fix was its gate.
+        let is_old = stored.head.format < 8;
+        for (row, lock) in answer.rows.iter_mut().zip(&table.locks).filter(|_| is_old) {
+            row.guarded_by = Gate::of(&lock.head.gate).and_then(Fix::of_gate);
+            row.fixes.extend(row.guarded_by.filter(|_| row.cure_of.is_some()));
         }
         // Format 6 has everything from which the choice follows, but not the choice.
         if answer.choice.is_none() && answer.judged_guard().is_none() {
@@ -122,6 +212,25 @@ impl JobAnswer {
 
     /// The limits of the locks that the user has named.
     pub fn named_limits(&self) -> Vec<LockLimits> {
-        self.rows.iter().filter(|row| row.cure_of.is_none()).map(|row| row.limits.clone()).collect()
+        self.named().map(|row| row.limits.clone()).collect()
     }
+}
+
+fn job_file_keys(job: &SearchedJob<'_>, row: &JobRow) -> Vec<String> {
+    let Some(named) = job.rows.iter().find(|it| Some(&it.lock.name) == row.cure_of.as_ref()) else {
+        return Vec::new();
+    };
+    let vocabulary = job.what_if.catalogue.vocabulary();
+    let before = named.lock.keys(&vocabulary);
+    let mut keys = row.lock.keys(&vocabulary);
+    keys.retain(|key| !before.contains(key));
+    let workload = row.job.workload.filter(|_| row.workload() != named.workload());
+    keys.extend(workload.map(|name| format!("workload = \"{name}\"")));
+    keys
+}
+
+fn warnings(lock: &Variant) -> Vec<String> {
+    let Some(chosen) = &lock.preset else { return Vec::new() };
+    let differences = chosen.preset.may_hide_harm().iter().map(|it| format!("not modelled: {it}"));
+    (chosen.preset.warnings)(&chosen.options).into_iter().chain(differences).collect()
 }

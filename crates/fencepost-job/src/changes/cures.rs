@@ -1,43 +1,65 @@
 //! The changes to a program that keep a second holder from the data.
 
 use super::SuggestedChange;
+use super::fixes::Fix;
 use crate::rows::JobRow;
 use fencepost_model::{Commit, Gate};
 use fencepost_scenario::{Advice, Cure, Variant, Vocabulary};
 
-/// Adds the cures of each lock, up to the first whose data sheet promises safe data. The runs then test that promise.
+/// Adds the fixes of each lock. Each is run like a lock of its own.
 pub fn with_cures(named: &[JobRow], vocabulary: &Vocabulary) -> Vec<JobRow> {
     let mut rows: Vec<JobRow> = Vec::new();
     for row in named {
         rows.push(row.clone());
-        // The most promising cure stands next to its lock.
-        for mut lock in cures(&row.lock, vocabulary).into_iter().rev() {
-            let known = || named.iter().chain(&rows).map(|it| &it.lock);
-            if known().any(|it| it.keys(vocabulary) == lock.keys(vocabulary)) {
+        for mut fixed in fixed_rows(row, vocabulary) {
+            let known = || named.iter().chain(&rows);
+            let is_same =
+                |it: &JobRow| it.job == fixed.job && it.lock.keys(vocabulary) == fixed.lock.keys(vocabulary);
+            if known().any(is_same) {
                 continue;
             }
-            while known().any(|it| it.name == lock.name) {
-                lock.name += "-2";
+            while known().any(|it| it.lock.name == fixed.lock.name) {
+                fixed.lock.name += "-2";
             }
-            rows.push(JobRow { job: row.job, lock, cure_of: Some(row.lock.name.clone()) });
+            rows.push(fixed);
         }
     }
     rows
 }
 
-fn cures(lock: &Variant, vocabulary: &Vocabulary) -> Vec<Variant> {
+/// An endless outage and a late commit come first, because the other fixes build on their cures.
+fn fixed_rows(named: &JobRow, vocabulary: &Vocabulary) -> Vec<JobRow> {
     // Each row of a real system takes minutes.
-    if lock.kind.is_real() {
-        return Vec::from_iter(lock.fenced(vocabulary));
+    if named.lock.kind.is_real() {
+        let fits = named.lock.gate == Gate::None && named.kind().facts().fixes.contains(&Fix::Fence);
+        return Vec::from_iter(Fix::Fence.applied_to(named, vocabulary).filter(|_| fits));
     }
-    let mut all: Vec<Variant> = Vec::new();
-    for cure in Cure::ALL {
-        if all.last().unwrap_or(lock).promises_safe_data() {
-            break;
+    let mut rows: Vec<JobRow> = Vec::new();
+    for fix in [Fix::Expiry, Fix::CommitFirst] {
+        rows.extend(fix.applied_to(rows.last().unwrap_or(named), vocabulary));
+    }
+    let mut rest = rows_of_kind(rows.last().unwrap_or(named), vocabulary);
+    let guarded = rest.first().or(rows.last()).unwrap_or(named);
+    let synchronous = Fix::SyncStandby.applied_to(guarded, vocabulary);
+    rest.splice(rest.len().min(1)..rest.len().min(1), synchronous);
+    [rows, rest].concat()
+}
+
+/// The most promising fix comes first.
+fn rows_of_kind(base: &JobRow, vocabulary: &Vocabulary) -> Vec<JobRow> {
+    let fixes = base.kind().facts().fixes;
+    let (cures, others): (Vec<Fix>, Vec<Fix>) = fixes.iter().partition(|fix| fix.cure().is_some());
+    // Cures are tried up to the first whose data sheet promises safe data. The runs then test that promise.
+    let mut rows: Vec<JobRow> = Vec::new();
+    for cure in cures {
+        if !rows.first().unwrap_or(base).lock.promises_safe_data() {
+            rows.splice(..0, cure.applied_to(base, vocabulary));
         }
-        all.extend(cure.applied_to(lock, vocabulary));
     }
-    all
+    if Fix::guarding(base).is_none() {
+        rows.extend(others.into_iter().filter_map(|fix| fix.applied_to(base, vocabulary)));
+    }
+    rows
 }
 
 /// The gates of the cures that fit the lock, and a key for each job. Among the hazards is a lost reply, after which a

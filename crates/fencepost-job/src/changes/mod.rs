@@ -4,6 +4,7 @@
 
 pub(crate) mod candidates;
 pub(crate) mod cures;
+pub(crate) mod fixes;
 pub(crate) mod steps;
 
 use fencepost_model::{Commit, Gate, Hazard, SettingKind, SettingSpec, SettingValue, Span, VERSION};
@@ -69,7 +70,7 @@ impl Remedy {
 }
 
 /// Options that state a fact, or that change what the lock is for.
-const FIXED: [&str; 7] = [VERSION, "servers", "members", "nodes", "replicas", "promotion", "permits"];
+const FIXED: [&str; 8] = [VERSION, "data", "servers", "members", "nodes", "replicas", "promotion", "permits"];
 
 /// The value of `persistence` with which a server syncs to disk before it answers, and so loses nothing.
 pub(crate) const DURABLE: &str = "aof-always";

@@ -13,6 +13,7 @@ use std::collections::BTreeMap;
 const WRITE_TIMEOUT_FACTOR: u64 = 4;
 /// The value for a time that is switched off, or that is longer than [`LONG_TIME`].
 const SHORT_TIME: Span = Span::from_secs(30);
+const RENEWED_LEASE: Span = Span::from_secs(60);
 const LONG_TIME: Span = Span::from_secs(600);
 /// The lease is raised by these halves of what a margin lacks. A renewed lease adds only a part of itself to a margin.
 const RAISES: [u64; 3] = [2, 3, 6];
@@ -53,7 +54,17 @@ impl<'a> Steps<'a> {
             _ if time > LONG_TIME => vec![SHORT_TIME],
             _ => vec![Span(time.0 / 2)],
         });
-        self.distinct(lease.into_iter().chain(times).collect())
+        self.distinct(self.with_renewal().into_iter().chain(lease).chain(times).collect())
+    }
+
+    /// A short lease that is renewed; `None` unless the lock has a much longer one, which is not.
+    fn with_renewal(&self) -> Option<JobRow> {
+        let lock = &self.row.lock;
+        lock.lease().filter(|lease| *lease > RENEWED_LEASE.saturating_mul(2) && lock.renewal().is_none())?;
+        let short = lock.adjusted(Adjustment::Lease(RENEWED_LEASE), self.vocabulary)?;
+        let renewed =
+            |share| short.adjusted(Adjustment::Renewal(Span(RENEWED_LEASE.0 / share)), self.vocabulary);
+        self.with_lock(renewed(3).or_else(|| renewed(2))?)
     }
 
     fn with_lease(&self, lease: Span) -> Option<JobRow> {

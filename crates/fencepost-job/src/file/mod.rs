@@ -151,7 +151,7 @@ impl LoadedJob {
         let most = lock.lease().unwrap_or_default().saturating_mul(MOST_LEASES).max(LONG_FAULT);
         let sizes = margins.iter().filter_map(|it| it.least).chain(self.measured().into_values());
         let job = Job { largest_fault: sizes.max().map(|size| size.min(most)), ..advice.job };
-        Ok(JobRow { job, lock, cure_of: None })
+        Ok(JobRow::named(job, lock))
     }
 
     /// The largest faults under `[environment]`.

@@ -9,7 +9,6 @@ use super::{GuardResult, GuardedLock, Measured, Notice, NoticeLevel};
 use crate::file::LoadedJob;
 use crate::margins::limits::LockLimits;
 use crate::margins::table::SearchedJob;
-use crate::rows::untested_workload;
 use crate::views::advise::AdviceResult;
 use fencepost_scenario::Advice;
 use fencepost_sweep::Refused;
@@ -65,11 +64,12 @@ impl Guard {
         }
         result.notices.extend(unchecked_places(job, &result.locks[0]));
         result.notices = merged(result.notices, &result.locks);
-        if let Some(name) = untested_workload(&job.file.job) {
+        if let Some(mistake) = job.file.job.mistake {
             let text = format!(
-                "the workload `{name}` was not run, so these margins are those of an update of one row"
+                "these margins hold only without the mistake `{}`: mend it, and remove the key",
+                mistake.word()
             );
-            result.notices.push(result.locks[0].notice(NoticeLevel::Warning, "workload", text));
+            result.notices.push(result.locks[0].notice(NoticeLevel::Unclear, "mistake", text));
         }
         Ok(result)
     }

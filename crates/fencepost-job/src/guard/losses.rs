@@ -73,7 +73,7 @@ pub fn todays_floors(limits: &LockLimits, gate: Gate) -> Vec<(&ColumnLimit, Floo
         GuardedHarm::Data if gate != Gate::None && column.tolerated == Tolerated::All => Some(Floor::Safe),
         _ => column.safe_size().map(Floor::UpTo),
     };
-    limits.columns.iter().filter_map(|column| Some((column, floor(column)?))).collect()
+    limits.guarded().filter_map(|column| Some((column, floor(column)?))).collect()
 }
 
 impl<'a> Measured<'a> {
@@ -88,7 +88,8 @@ impl<'a> Measured<'a> {
     /// The earlier result of a column that has since got worse. Where the data is unsafe, two holders are no further news.
     fn better_before(self, column: &ColumnLimit, before: Option<Measured<'a>>) -> Option<&'a ColumnLimit> {
         let key = column.key();
-        let counts = column.harm == GuardedHarm::Data || self.limits.is_safe() || self.floor(&key).is_some();
+        let is_undamaged = self.limits.of_data().all(|it| it.tolerated == Tolerated::All);
+        let counts = column.harm == GuardedHarm::Data || is_undamaged || self.floor(&key).is_some();
         before?.column(&key).filter(|old| counts && column.tolerated.is_below(&old.tolerated, old.tried))
     }
 }
@@ -105,7 +106,7 @@ pub(super) fn losses(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<Los
             floor,
         })
     };
-    now.limits.columns.iter().filter_map(loss).collect()
+    now.limits.guarded().filter_map(loss).collect()
 }
 
 pub(super) fn notices(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<Notice> {

@@ -1,17 +1,22 @@
 //! Writes a job file, and gives it today's margins as floors.
 
-use super::GuardedLock;
 use super::losses::{Floor, todays_floors};
+use super::{GuardedLock, OUTAGE_FLOOR};
 use crate::file::{LoadedJob, keys};
+use crate::kind::JobKind;
 use crate::margins::limits::{GuardedHarm, LockLimits};
 use crate::rows::JobRow;
-use crate::scenarios::times::work_under;
+use crate::scenarios::times::{whole_seconds, work_under};
+use fencepost_explore::grid::Outage;
 use fencepost_model::Gate;
 use fencepost_scenario::{Job, Variant, Vocabulary};
 use toml_edit::{DocumentMut, Key};
 
 /// The oldest format that has floors for margins. Writing a newer one would lock out the builds that workflows have pinned.
 const FORMAT_OF_FLOORS: i64 = 2;
+
+/// A new floor for outages allows this many times the longest of today.
+const OUTAGE_FACTOR: u64 = 2;
 
 const HEAD: &str = "\
 # `fencepost compare lock.toml` fails if a margin falls below its floor. A floor of \"0s\" accepts that harm.
@@ -49,12 +54,16 @@ pub fn new_file(named: &[Variant], rows: &[JobRow], vocabulary: &Vocabulary) -> 
         ("latency", job.latency),
         ("write-timeout", job.write_timeout),
     ];
-    let mut numbers = "\n[job]\n".to_owned();
+    let mut numbers = String::from_iter(job.workload.map(|name| format!("workload = \"{name}\"\n")));
+    numbers += "\n[job]\n";
     numbers.extend(times.into_iter().filter_map(|(key, time)| Some(format!("{key} = \"{}\"\n", time?))));
     numbers.extend(job.servers.map(|count| format!("servers = {count}\n")));
     let table =
         |lock: &&Variant| format!("\n[variant.{}]\n{}", Key::new(&lock.name), lines(lock, vocabulary));
     match locks[..] {
+        [only] if rows[0].kind() != JobKind::Row => {
+            format!("{HEAD}format = {FORMAT_OF_FLOORS}\n{}\n{numbers}", only.keys(vocabulary).join("\n"))
+        }
         [only] => format!("{HEAD}format = {FORMAT_OF_FLOORS}\n{}{numbers}", lines(only, vocabulary)),
         _ => {
             format!(
@@ -87,13 +96,26 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
         let all = same_lock.flat_map(|(it, limits)| todays_floors(limits, it.lock().advice.variant.gate));
         let all = Vec::from_iter(all);
         let (lock, old) = (placed.lock(), GuardedLock::of(*placed).floors);
+        let has_data = all.iter().any(|(column, _)| column.harm == GuardedHarm::Data);
+        // For a job without data, the worst that a change can do is to keep it from running.
+        if !has_data && !old.contains_key(OUTAGE_FLOOR) {
+            let outages =
+                rows.iter().filter(|(it, _)| it.index == placed.index).map(|(_, limits)| limits.outage);
+            if let Some(Some(Outage::Lasts(longest))) = outages.max() {
+                let path = [&lock.table[..], &["floor".to_owned(), "outage".to_owned()]].concat();
+                let allowed = whole_seconds(longest.saturating_mul(OUTAGE_FACTOR));
+                keys::set(&mut document, &path, Some(allowed.to_string().into()))?;
+            }
+        }
         for (column, own) in &all {
             let of_column = all.iter().filter(|(other, _)| other.key() == column.key());
             let floor = of_column.map(|(_, floor)| *floor).fold(*own, Floor::min);
             let is_wanted = match old.get(&column.key()) {
                 Some(old) => floor > *old || floor < *old && accept == Accept::Weaker,
                 // Behind a gate, a shorter lease shows only in the margins of two holders.
-                None => column.harm == GuardedHarm::Data || lock.advice.variant.gate != Gate::None,
+                None => {
+                    column.harm == GuardedHarm::Data || lock.advice.variant.gate != Gate::None || !has_data
+                }
             };
             let path =
                 Vec::from_iter(lock.table.iter().cloned().chain(column.key().split('.').map(str::to_owned)));

@@ -1,6 +1,7 @@
 //! The margins and the longest outage of one lock, by the columns of the short table.
 
 use super::what_if::Tolerated;
+use crate::kind::JobKind;
 use fencepost_explore::grid::{Cell, Column, FaultFamily, GridLock, GridTable, Harm, Outage, weakest};
 use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
@@ -46,9 +47,9 @@ pub struct ColumnLimit {
 }
 
 impl LockLimits {
-    pub(crate) fn of(table: &GridTable, lock: &GridLock) -> LockLimits {
+    pub(crate) fn of(table: &GridTable, lock: &GridLock, kind: JobKind) -> LockLimits {
         let mut columns = Vec::new();
-        for (harm, ..) in GuardedHarm::ALL {
+        for (harm, ..) in GuardedHarm::ALL.iter().filter(|it| kind.has_data() || it.0 != GuardedHarm::Data) {
             let families = FaultFamily::ALL.iter().map(|(it, ..)| *it).filter(|it| *it != FaultFamily::None);
             columns.extend(
                 families.filter_map(|family| ColumnLimit::of(&table.family(lock, family), *harm, family)),
@@ -59,6 +60,11 @@ impl LockLimits {
 
     pub fn of_data(&self) -> impl Iterator<Item = &ColumnLimit> {
         self.columns.iter().filter(|it| it.harm == GuardedHarm::Data)
+    }
+
+    /// The columns that a job file can have floors for. A floor is a time, so there is none for a drift.
+    pub fn guarded(&self) -> impl Iterator<Item = &ColumnLimit> {
+        self.columns.iter().filter(|it| it.faults != FaultFamily::Drift)
     }
 
     pub fn is_safe(&self) -> bool {

@@ -9,6 +9,7 @@ pub(crate) mod headroom;
 pub(crate) mod keeps_lock;
 pub(crate) mod limits;
 pub(crate) mod long_work;
+pub(crate) mod other_harms;
 pub(crate) mod safety;
 pub(crate) mod simplified;
 pub(crate) mod study;

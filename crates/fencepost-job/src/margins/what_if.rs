@@ -35,7 +35,7 @@ impl Tolerated {
         cells.iter().map(of_cell).fold(Tolerated::All, Tolerated::least)
     }
 
-    fn unmeasured() -> Tolerated {
+    pub(crate) fn unmeasured() -> Tolerated {
         Tolerated::Unknown("the search has not measured the margin".to_owned())
     }
 
@@ -92,7 +92,7 @@ impl WhatIf<'_> {
     /// Repeats a run with the settings of this row, which must have the same machines.
     pub fn repeat(&self, row: &JobRow, plan: &Plan) -> Option<RunResult> {
         let mut plan = plan.clone();
-        plan.variant.settings = row.lock.settings.clone();
+        plan.variant.settings = row.simulated().settings;
         plan.workload.resource_timeout = row.job.write_timeout.unwrap_or(plan.workload.resource_timeout);
         run_guarded(self.catalogue, &plan, self.runtime, false).ok()
     }

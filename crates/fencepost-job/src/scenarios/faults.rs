@@ -1,8 +1,10 @@
 //! The faults of the suite `four-locks`, as scenario files for one job.
 
+use super::ticks::Ticks;
 use super::times::{LEAST_FAULT, LONG_LEASE, Times, percent};
 use super::writer::{FaultTable, ScenarioWriter, Schedule, at, count, every, on, range, time};
-use crate::rows::JobRow;
+use crate::kind::JobKind;
+use crate::rows::{JobRow, USUAL_WORKLOAD};
 use fencepost_model::{Budget, Span, WorkloadPlan};
 use fencepost_scenario::Vocabulary;
 use toml_edit::Array;
@@ -11,6 +13,9 @@ use toml_edit::Array;
 const SEEDS: u64 = 3;
 /// The steps that a run may take for each millisecond of its length.
 const STEPS_PER_MILLISECOND: u64 = 4;
+
+/// The largest drift, in parts per million. Linux lets a time daemon slew a clock by up to a tenth (`adjtimex`).
+pub const LARGEST_DRIFT: u64 = 100_000;
 
 fencepost_model::named! {
     /// A scenario of a job. Its word is the name of its file, and its meaning is its title.
@@ -36,6 +41,8 @@ fencepost_model::named! {
         LeaderPauses = "job-pause-leader",
         /// A server's clock jumps
         ClockJumps = "job-skew-server",
+        /// Clocks run fast or slow
+        ClocksDrift = "job-drift",
         /// Split brain
         Split = "job-split",
         /// Short work, without a fault
@@ -47,21 +54,21 @@ impl JobScenario {
     /// The file in which these locks are compared. It expects that nothing breaks.
     pub fn text(self, rows: &[JobRow], vocabulary: &Vocabulary) -> String {
         let all = Vec::from_iter(rows.iter().map(|row| Times::of(&row.job, &row.lock)));
-        // Reports take the cost of a lock from the calm scenario with the most runs.
-        let seeds = SEEDS + u64::from(self == JobScenario::Cost);
-        let mut file = ScenarioWriter::new(self.meaning(), seeds, &rows[0].job, self.schedule(all[0]));
-        let longest = all.iter().map(|times| self.schedule(*times).length).max().unwrap_or_default();
+        let schedule = |row: &JobRow| self.schedule(row, Times::of(&row.job, &row.lock));
+        let mut file = ScenarioWriter::new(self.meaning(), SEEDS, &rows[0].job, schedule(&rows[0]));
+        let longest = rows.iter().map(|row| schedule(row).length).max().unwrap_or_default();
         let steps = longest.as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         if steps > Budget::default().steps {
             file.set_in("budget", keys! { "steps": count(steps) });
         }
         for (row, &times) in rows.iter().zip(&all) {
-            let mut own = self.schedule(times);
+            let mut own = schedule(row);
             if self.skips_idle(all[0]) && !self.skips_idle(times) {
-                let patience = WorkloadPlan::default().patience;
-                own.workload.extend(keys! { "patience": time(patience), "skip-idle": false });
+                own.workload.get_or_insert("patience", time(WorkloadPlan::default().patience));
+                own.workload.insert("skip-idle", false.into());
             }
-            file.add_lock(&row.lock, (times != all[0]).then_some(own), vocabulary);
+            let differs = times != all[0] || row.workload() != rows[0].workload();
+            file.add_lock(&row.simulated(), differs.then_some(own), vocabulary);
         }
         file.into_text()
     }
@@ -70,7 +77,22 @@ impl JobScenario {
         self != JobScenario::Cost && times.lease.max(times.work) > LONG_LEASE
     }
 
-    fn schedule(self, times: Times) -> Schedule {
+    fn schedule(self, row: &JobRow, times: Times) -> Schedule {
+        // The short work of the scenario for costs is about the lock, and fits no schedule.
+        if row.kind() != JobKind::Tick || self == JobScenario::Cost {
+            let mut schedule = self.continuous(times);
+            let workload = if row.kind() == JobKind::Tick { USUAL_WORKLOAD } else { row.workload() };
+            schedule.workload.insert("use", workload.into());
+            return schedule;
+        }
+        let ticks = Ticks::of(&row.job, times);
+        let mut schedule = self.continuous(Times { start: times.start + ticks.period, ..times });
+        schedule.workload.extend(ticks.keys());
+        schedule
+    }
+
+    /// The schedule of clients that ask for the lock again and again.
+    fn continuous(self, times: Times) -> Schedule {
         let Times { lease, start, election, .. } = times;
         let work = if self == JobScenario::Work { times.calm_work } else { times.struck_work };
         let pace = lease.max(Span::from_secs(2));
@@ -109,6 +131,10 @@ impl JobScenario {
             ClientsSkewed => {
                 let all = ["c1", "c2", "c3"].map(|client| keys! { "who": client, "by": offset() });
                 all.map(|keys| FaultTable { when: None, kind: "skew", keys }).into()
+            }
+            ClocksDrift => {
+                let ppm = || keys! { "min": -(LARGEST_DRIFT as i64), "max": count(LARGEST_DRIFT) };
+                ["servers", "c1"].map(|who| at("0s", "drift", keys! { "who": who, "ppm": ppm() })).into()
             }
             ServerCrashes => {
                 let seldom = range(pace, percent(pace, 200));

@@ -5,6 +5,9 @@
 //! | `writer.rs` | a scenario file, from a job and values |
 //! | `times.rs` | the times that follow from a job and its lock |
 //! | `faults.rs` | the scenarios of the table |
+//! | `ticks.rs` | their schedule for a job that runs once for each tick |
+//! | `lock_runs.rs` | the cost of a lock, and the loss of a server |
+//! | `mistakes.rs` | a job with and without a mistake |
 //! | `operations.rs` | those of maintenance operations |
 //! | `baseline.rs` | the run into which measured faults are injected, and a crowd that shows costs |
 
@@ -13,5 +16,8 @@ mod writer;
 
 pub(crate) mod baseline;
 pub(crate) mod faults;
+pub(crate) mod lock_runs;
+pub(crate) mod mistakes;
 pub(crate) mod operations;
+mod ticks;
 pub(crate) mod times;

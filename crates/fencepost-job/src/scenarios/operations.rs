@@ -2,6 +2,7 @@
 
 use super::times::{Times, whole_seconds};
 use super::writer::{FaultTable, ScenarioWriter, Schedule, at, count, on, range, time};
+use crate::kind::JobKind;
 use crate::rows::JobRow;
 use fencepost_model::Span;
 use fencepost_scenario::{Job, Vocabulary};
@@ -52,6 +53,14 @@ impl Procedure {
 
     fn with_waits(self, waits: u64) -> Procedure {
         Procedure { waits, ..self }
+    }
+}
+
+impl JobOperation {
+    /// Adds a further careful procedure, if there is one.
+    fn or(mut self, careful: Option<Procedure>) -> JobOperation {
+        self.careful.extend(careful);
+        self
     }
 }
 
@@ -145,14 +154,26 @@ impl<'a> Operator<'a> {
         }
         // Rivals begin again several times during the work, however seldom the lock polls.
         let patience = Span(work.0 / 4).max(start).max(Span(wait.0 / 30));
-        let workload = keys! { "hold": time(work), "patience": time(patience), "skip-idle": true };
+        let mut workload = keys! { "hold": time(work), "patience": time(patience), "skip-idle": true };
+        // An operation needs clients that keep asking. Their keys then follow the data, and not the clock.
+        let name = if row.kind() == JobKind::Tick { JobKind::Create.word() } else { row.workload() };
+        workload.insert("use", name.into());
         let tenures = (start + work).saturating_mul(5);
         let length = tenures + election + wait.saturating_mul(procedure.waits) + Span::from_secs(20);
         let job = Job { clients: Some(4), ..row.job };
         let mut file =
             ScenarioWriter::new(&procedure.words, SEEDS, &job, Schedule { length, workload, faults });
-        file.add_lock(&row.lock, None, vocabulary);
+        let mut lock = row.simulated();
+        if self.strikes_data(procedure) {
+            lock.settings.set("data", "here".into());
+        }
+        file.add_lock(&lock, None, vocabulary);
         file.into_text()
+    }
+
+    pub fn strikes_data(&self, procedure: &Procedure) -> bool {
+        let loses_commits = |fault: &FaultTable| ["wipe", "restore", "failover"].contains(&fault.kind);
+        self.row.keeps_data_with_lock() && procedure.faults.iter().any(loses_commits)
     }
 
     /// Leaves the holder with a bare majority; `None` unless the lock counts votes.
@@ -171,10 +192,30 @@ impl<'a> Operator<'a> {
         vec![missed_votes, now("pause", keys! { "who": witnesses, "hold": time(hold) })]
     }
 
-    fn restore_raised(&self) -> Procedure {
-        let words = format!("restore with raised tokens, and wait {}", self.advised_wait);
+    /// The way to restore this lock's store with tokens above all earlier ones; `None` if the product has none.
+    fn raising_restore(&self) -> Option<&'static str> {
+        match self.row.lock.descriptor.name.split('-').next()? {
+            "consul" | "zookeeper" | "kubernetes" | "dynamodb" => None,
+            "etcd" => Some("run `etcdutl snapshot restore --bump-revision N --mark-compacted`"),
+            "redis" => Some("restore, raise the token's key with `INCRBY`"),
+            "sql" => Some("restore, raise the token's column with `UPDATE`"),
+            _ => Some("restore with raised tokens"),
+        }
+    }
+
+    fn restore_raised(&self) -> Option<Procedure> {
+        let words = format!("{}, and wait {}", self.raising_restore()?, self.advised_wait);
         let restore = now("restore", keys! { "raise-tokens": true, "restart-after": time(self.wait) });
-        way(words, restore).after(backup()).with_waits(1)
+        Some(way(words, restore).after(backup()).with_waits(1))
+    }
+
+    fn restore_raised_without_clients(&self) -> Option<Procedure> {
+        let words = format!("stop all clients, and {}", self.raising_restore()?);
+        Some(
+            way(words, now("restore", keys! { "raise-tokens": true }))
+                .after([stop_clients()])
+                .after(backup()),
+        )
     }
 
     fn rolling_restart(&self) -> JobOperation {
@@ -185,7 +226,7 @@ impl<'a> Operator<'a> {
         let quick = restart("rolling restart", Span::from_millis(100));
         let slow = restart(&format!("keep each server down for {}", self.advised_wait), self.wait);
         let slow = slow.with_waits(self.row.lock.server_count());
-        operation("rolling-restart", quick, &[&slow, &self.restore_raised()])
+        operation("rolling-restart", quick, &[&slow]).or(self.restore_raised())
     }
 
     fn losses_of_data(&self, replace: &Procedure) -> [JobOperation; 3] {
@@ -195,28 +236,24 @@ impl<'a> Operator<'a> {
             |fault| way(format!("wait {} before the start", self.advised_wait), fault).with_waits(1);
         let restart_all = without_clients("wipe", keys! { "who": "stores", "restart-after": "1s" });
         let raised = self.restore_raised();
-        let raise = now("restore", keys! { "raise-tokens": true });
-        let unused = way("stop all clients, and restore with raised tokens", raise);
-        let unused = unused.after([stop_clients()]).after(backup());
-
+        let unused = self.restore_raised_without_clients();
         let wipe_one =
             |words: &str, down| way(words, wipe("server-1", down)).after(self.missed_votes_without_repair());
         let rejoin =
             wipe_one(&format!("wait {} before it rejoins", self.advised_wait), self.wait).with_waits(1);
-        let one = operation(
-            "empty-disk",
-            wipe_one("one empty disk", brief),
-            &[replace, &rejoin, &restart_all, &raised],
-        );
+        let one =
+            operation("empty-disk", wipe_one("one empty disk", brief), &[replace, &rejoin, &restart_all]);
+        let one = one.or(raised.clone());
 
-        let careful = [&late_start(wipe("stores", self.wait)), &restart_all, &raised, &unused];
+        let careful = [&late_start(wipe("stores", self.wait)), &restart_all];
         let all = operation("empty-disks", way("all disks empty", wipe("stores", brief)), &careful);
+        let all = all.or(raised.clone()).or(unused.clone());
 
         let careless = way("restored backup", now("restore", keys! {})).after(backup());
         let late = late_start(now("restore", keys! { "restart-after": time(self.wait) })).after(backup());
         let deleted = way("stop all clients, restore, and delete the lock", then("delete-lock", keys! {}));
         let deleted = deleted.after([stop_clients(), now("restore", keys! {})]).after(backup());
-        [one, all, operation("restore", careless, &[&late, &raised, &deleted, &unused])]
+        [one, all, operation("restore", careless, &[&late]).or(raised).or(Some(deleted)).or(unused)]
     }
 
     fn new_cluster(&self, replace: &Procedure) -> JobOperation {

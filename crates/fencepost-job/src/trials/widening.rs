@@ -131,8 +131,9 @@ impl Widener<'_> {
         let cells = self.job.table.family(self.job.in_grid(self.row), FaultFamily::Pause);
         let (_, cell) =
             cells.into_iter().find(|(column, _)| column.scenario.id == JobScenario::HolderPauses.word())?;
-        let now = self.job.what_if.tolerated(changed, JobScenario::HolderPauses, Harm::Data);
-        now.is_below(&Tolerated::in_cells(&[cell], Harm::Data), Span::LONGEST).then_some(now)
+        let harm = if self.row.kind().has_data() { Harm::Data } else { Harm::Exclusion };
+        let now = self.job.what_if.tolerated(changed, JobScenario::HolderPauses, harm);
+        now.is_below(&Tolerated::in_cells(&[cell], harm), Span::LONGEST).then_some(now)
     }
 }
 

@@ -1,5 +1,6 @@
 //! The words for the margin and the longest outage of a cell.
 
+use super::words::Tone;
 use crate::formatting::{decimal, in_words};
 use fencepost_explore::grid::{Cell, Column, Doubt, Outage};
 use fencepost_job::Tolerated;
@@ -58,6 +59,7 @@ pub(crate) fn plain(margin: &StoredMargin) -> Option<String> {
         FaultKind::Partition => "cut",
         FaultKind::Jump => "jump",
         FaultKind::Skew => "skew",
+        FaultKind::Drift => "drift",
         kind if kind.facts().impact != FaultImpact::Crash => kind.facts().noun,
         _ if margin.safe.is_none() => "crash",
         _ if is_upper_limit => "downtime",
@@ -67,8 +69,23 @@ pub(crate) fn plain(margin: &StoredMargin) -> Option<String> {
     let faults = if margin.times > 1 { format!("{} {noun}{plural}", margin.times) } else { noun.to_owned() };
     Some(match margin.safe {
         None => format!("any {faults}"),
-        Some(safe) => format!("{faults} {} {}", if is_upper_limit { '>' } else { '<' }, size(margin, safe)),
+        Some(safe) => {
+            format!("{faults} {} {}", if is_upper_limit { '>' } else { '<' }, plain_size(margin, safe))
+        }
     })
+}
+
+/// A size as people say it. Minutes are rounded towards the safe side.
+fn plain_size(margin: &StoredMargin, safe: u64) -> String {
+    const MINUTE: u64 = Span::from_secs(60).0;
+    let minutes = if margin.safe < margin.breaks { safe / MINUTE } else { safe.div_ceil(MINUTE) };
+    match minutes {
+        _ if kind(margin) == Some(FaultKind::Drift) => format!("{} %", decimal(safe, 4)),
+        ..20 => size(margin, safe),
+        20..60 => format!("{minutes} min"),
+        _ if minutes % 60 == 0 => format!("{} h", minutes / 60),
+        _ => format!("{} h {} min", minutes / 60, minutes % 60),
+    }
 }
 
 /// A result in the words of a cell of the short table.
@@ -78,6 +95,17 @@ pub(crate) fn tolerated(result: &Tolerated) -> String {
         Tolerated::Margin(margin) => plain(margin).unwrap_or_else(|| "unsafe without a fault".to_owned()),
         Tolerated::Unknown(_) => "unclear".to_owned(),
     }
+}
+
+/// The text and the tone of a cell with this result; `None` stands for faults that have no target.
+pub(crate) fn cell(result: Option<&Tolerated>) -> (String, Tone) {
+    let tone = match result {
+        Some(Tolerated::All) => Tone::Good,
+        Some(Tolerated::Margin(margin)) if margin.fault.is_none() => return ("unsafe".to_owned(), Tone::Bad),
+        Some(Tolerated::Margin(_)) => Tone::Bad,
+        _ => Tone::Neutral,
+    };
+    (result.map_or("no target".to_owned(), tolerated), tone)
 }
 
 /// Says how often the fault has to strike at the margin; `None` if once is enough.

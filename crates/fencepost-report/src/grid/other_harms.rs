@@ -53,6 +53,9 @@ fn is_shown(lock: &GridLock, cell: &ShortCell<'_>, other: &OtherHarm<'_>) -> boo
     match other.harm {
         Harm::Exclusion if !unsafe_harms(lock).contains(&Harm::Exclusion) => false,
         Harm::Exclusion => cell.worst.is_none() || begins_sooner(other, cell),
+        // Old tokens matter only where they are checked, and a skipped job is told as the price of its fix.
+        Harm::Fencing => unsafe_harms(lock).contains(&Harm::Fencing),
+        Harm::Skipped => false,
         Harm::Progress => other.margin.is_some_and(|(margin, _)| margin.fault.is_none()),
         _ => true,
     }
@@ -75,11 +78,14 @@ fn begins_sooner(other: &OtherHarm<'_>, cell: &ShortCell<'_>) -> bool {
 
 fn label(other: &OtherHarm<'_>) -> Label {
     let (name, explanation) = match other.harm {
-        Harm::Fencing => ("refused holders", ". Tokens go back, so the database refuses new holders"),
+        Harm::Fencing => ("refused holders", ". A holder gets an old token, which the database refuses"),
         Harm::Exclusion if other.margin.is_some_and(|(it, _)| it.property == EXCLUSIVE_GRANT) => {
             ("granted twice", ", while the first lease still runs")
         }
         Harm::Exclusion => ("two holders", ""),
+        Harm::Progress if other.margin.is_some_and(|(it, _)| it.fault.is_none()) => {
+            ("slow hand-over", ", a client waits although nobody uses the lock")
+        }
         Harm::Progress => ("outages", ""),
         _ => ("wrong replies", ""),
     };

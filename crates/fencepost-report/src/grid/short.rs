@@ -11,7 +11,7 @@ use crate::formatting::{distinct, either};
 use fencepost_explore::grid::{
     Cell, CellVerdict, Doubt, FaultFamily, GridLock, GridTable, Harm, Outage, weakest,
 };
-use fencepost_job::unsafe_harms;
+use fencepost_job::{FamilyMargin, unsafe_harms};
 use fencepost_sweep::store::StoredMargin;
 
 pub(crate) const QUESTION: &str = "Which faults can damage the data?";
@@ -82,12 +82,32 @@ impl<'a> ShortGrid<'a> {
             Some((family, cells))
         };
         let mut columns = Vec::from_iter(FaultFamily::ALL.iter().filter_map(|(it, ..)| column(*it)));
-        columns.retain(|(family, cells)| {
-            *family != FaultFamily::None || cells.iter().any(|it| it.tone != Tone::Good)
-        });
+        columns.retain(|(family, cells)| is_news(*family, cells));
         let labels = table.locks.iter().map(|lock| lock.name.clone()).collect();
         let outages = table.locks.iter().map(|lock| table.longest_outage(lock)?.1.outage).collect();
         ShortGrid { locks: &table.locks, labels, outages, columns }
+    }
+
+    /// Replaces the cells by these margins of another harm, of which each lock has a list.
+    pub fn show(&mut self, margins: &[&[FamilyMargin]]) {
+        let column = |family: FaultFamily| {
+            let cell = |all: &&[FamilyMargin]| {
+                let (text, tone) =
+                    margin::cell(all.iter().find(|it| it.faults == family).map(|it| &it.tolerated));
+                ShortCell {
+                    text,
+                    tone,
+                    damage: Damage::Unknown,
+                    worst: None,
+                    margin: None,
+                    others: Vec::new(),
+                }
+            };
+            let is_measured = margins.iter().copied().flatten().any(|it| it.faults == family);
+            is_measured.then(|| (family, Vec::from_iter(margins.iter().map(cell))))
+        };
+        self.columns = FaultFamily::ALL.iter().filter_map(|(family, ..)| column(*family)).collect();
+        self.columns.retain(|(family, cells)| is_news(*family, cells));
     }
 
     pub fn outage_text(&self, row: usize) -> String {
@@ -114,6 +134,11 @@ impl<'a> ShortGrid<'a> {
         }
         lines
     }
+}
+
+/// Two columns are left out if they are safe for every lock.
+fn is_news(family: FaultFamily, cells: &[ShortCell<'_>]) -> bool {
+    !matches!(family, FaultFamily::None | FaultFamily::Drift) || cells.iter().any(|it| it.tone != Tone::Good)
 }
 
 /// `None` if the cell has no margin, or breaks without its fault too.

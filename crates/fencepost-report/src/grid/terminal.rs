@@ -97,6 +97,26 @@ pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
     draw(&block)
 }
 
+/// Draws a table with a column for each lock. Columns that do not fit into `width` continue below.
+pub(crate) fn lock_columns(labels: &[String], locks: &[Vec<(String, Tone)>], width: usize) -> String {
+    let mut block = vec![Vec::from_iter(labels.iter().map(|label| vec![(label.clone(), Style::new())]))];
+    let mut text = String::new();
+    for cells in locks {
+        let styled = |(row, (word, tone)): (usize, &(String, Tone))| match (row, tone) {
+            (0, _) => vec![(word.clone(), HEAD)],
+            (_, Tone::Neutral) => vec![(word.clone(), Style::new())],
+            _ => vec![(word.clone(), style(*tone))],
+        };
+        let column = Vec::from_iter(cells.iter().enumerate().map(styled));
+        if needed(block.iter().chain([&column])) > width && block.len() > 1 {
+            text += &draw(&block);
+            block.truncate(1);
+        }
+        block.push(column);
+    }
+    (text + &draw(&block)).trim_start_matches('\n').to_owned()
+}
+
 const fn style(tone: Tone) -> Style {
     match tone {
         Tone::Good => GOOD,

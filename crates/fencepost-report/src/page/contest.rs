@@ -6,6 +6,7 @@
 
 use super::loaded_run::{LoadedRun, RunMeasurements};
 use fencepost_explore::grid::{GridLock, GridTable};
+use fencepost_job::JobScenario;
 use fencepost_sweep::store::{RowHead, StoredRow};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -56,8 +57,11 @@ impl<'a> Contest<'a> {
         let table = table.filter(|_| !contestants.is_empty());
         let mut contest = Contest { loaded, table, contestants, calm: None, paired: BTreeMap::new() };
         let calm: Vec<&str> = contest.scenarios_where(false).collect();
-        contest.calm =
-            calm.into_iter().rev().max_by_key(|id| loaded.rows_of(id).map(|row| row.runs).sum::<u64>());
+        // The other calm scenario of a job has its whole work, for which each client waits.
+        let rank = |id: &&str| {
+            (*id == JobScenario::Cost.word(), loaded.rows_of(id).map(|row| row.runs).sum::<u64>())
+        };
+        contest.calm = calm.into_iter().rev().max_by_key(rank);
         contest.paired = contest.scenarios().map(|id| (id, contest.seeds_of(id))).collect();
         contest
     }

@@ -18,6 +18,8 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
     if let Some(answer) = ShortAnswer::of(&report)
         && let Some(verdict) = &answer.verdict
     {
+        let typed = loaded.answer.as_ref().and_then(|job| job.command.as_deref());
+        let command = typed.map_or(command, inline_code);
         return format!(
             "# {}\n\n- Status: proposed\n- Evidence: {command}, fencepost {version}\n{}\n{}\
              ## Confirmation\n\n\
@@ -25,7 +27,7 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
              says what they leave out.\n",
             escape_markdown(&verdict.headline),
             loaded.verdict(None).remarks_in_markdown(),
-            answer.markdown("##")
+            answer.record().unwrap_or_else(|| answer.markdown("##"))
         );
     }
     let status = status(loaded);

@@ -70,6 +70,17 @@ impl<'a> ReportContext<'a> {
         ReportContext { loaded, sheets, tables, contest, records, against }
     }
 
+    /// The few random runs of a job say little about costs. Its answer measures them in runs of its own.
+    fn shows(&self, section: &str) -> bool {
+        let has_facts = self
+            .loaded
+            .answer
+            .iter()
+            .flat_map(|job| job.named())
+            .any(|row| row.facts.as_ref().is_some_and(|facts| facts.cost.is_some()));
+        !has_facts || !section::OF_COSTS.contains(&section)
+    }
+
     pub fn has_real_systems(&self) -> bool {
         self.loaded.rows.iter().any(|row| self.sheets.lock(&row.head.lock).is_some_and(|it| it.is_real()))
     }
@@ -110,7 +121,7 @@ pub fn page(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>
             (section::header(&report))
             // Put each anchor inside its `details` element, so that following a link expands the section.
             @for (index, Section { anchor, title, render }) in section::SECTIONS.iter().enumerate() {
-                @if let Some(body) = render(&report) {
+                @if let Some(body) = report.shows(anchor).then(|| render(&report)).flatten() {
                     @let is_unexpected = *anchor == "unexpected" && !loaded.unexpected().is_empty();
                     details.section open[index < section::OPEN || is_unexpected || *anchor == "against"] {
                         summary { h2 { (title) } }

@@ -1,54 +1,86 @@
-//! The code that a user has to write for each cure. Tests execute the SQL in this folder as it stands.
+//! The code that a user has to write for each fix. `tests/recipes` executes each file in this folder as it stands.
 
-use fencepost_scenario::Cure;
+use fencepost_job::Fix;
 
-pub const OUTSIDE_CALLS: &str =
-    "This does not protect a call to an outside service. Such a call needs an idempotency key.";
-
-pub(crate) const REPEATED_WORK: &str =
-    "Redoing the work can repeat an outside call, or a write whose reply was lost.";
+/// The line of a recipe's file below which its text is printed.
+const FIRST_LINE: &str = "# printed from here\n";
 
 fencepost_model::named! {
     /// The place of the protected data.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
     pub enum DataStore {
-        /// These statements are tested on a real PostgreSQL.
+        /// This code is tested on a real PostgreSQL.
         Postgres = "PostgreSQL",
-        /// These statements are tested on a real MariaDB. MySQL counts changed rows, not matched ones, so a checked write has to raise `version`.
+        /// This code is tested on a real MariaDB.
         Mysql = "MySQL",
-        /// No real DynamoDB has run these requests.
+        /// This code is tested with boto3 on moto, and not on DynamoDB itself.
         DynamoDb = "DynamoDB",
-        /// No real object store has run these requests. It has to support `If-Match` on writes.
+        /// This code is tested with boto3 on moto's S3. The store has to support `If-Match` on writes.
         ObjectStore = "an object store",
     }
 }
 
-/// The code of a cure for the model `lock`; `None` if the data cannot be in this store.
-pub fn recipe(cure: Cure, lock: &str, store: DataStore) -> Option<&'static str> {
-    use DataStore::*;
-    Some(match (cure, store) {
-        (Cure::VersionCheck, Postgres | Mysql) => include_str!("version.sql"),
-        (Cure::VersionCheck, DynamoDb) => include_str!("version-dynamodb.txt"),
-        (Cure::VersionCheck, ObjectStore) => include_str!("version-object.txt"),
-        (Cure::Fence, Postgres) => include_str!("fence-postgres.sql"),
-        (Cure::Fence, Mysql) => include_str!("fence-mysql.sql"),
-        (Cure::Fence, DynamoDb) => include_str!("fence-dynamodb.txt"),
-        (Cure::Fence, ObjectStore) => include_str!("fence-object.txt"),
-        (Cure::SameTransaction, _) => match (lock, store) {
-            ("postgres-advisory", Postgres) => include_str!("transaction-advisory.sql"),
-            ("mysql-get-lock", Mysql) => include_str!("transaction-get-lock.sql"),
-            ("sql-for-update", Postgres | Mysql) => include_str!("transaction-row.sql"),
-            _ => return None,
-        },
-    })
+/// The job and its lock, as far as the code of a fix depends on them.
+#[derive(Clone, Copy)]
+pub struct RecipeFor<'a> {
+    pub fix: Fix,
+    /// The name of the lock's model.
+    pub lock: &'a str,
+    /// Whether the job inserts a record, instead of updating one.
+    pub inserts: bool,
 }
 
-/// The code for each store in which the data can be. The lock's own database comes first.
-pub fn recipes(cure: Cure, lock: &str) -> Vec<(DataStore, &'static str)> {
-    let mut stores = Vec::from_iter(DataStore::ALL.iter().map(|(store, ..)| *store));
-    // The lock can share a transaction only with data in its own database.
-    stores.sort_by_key(|store| recipe(Cure::SameTransaction, lock, *store).is_none());
-    stores.into_iter().filter_map(|store| Some((store, recipe(cure, lock, store)?))).collect()
+impl RecipeFor<'_> {
+    /// `None` if the data cannot be in this store, or the fix needs no code.
+    pub fn in_store(self, store: DataStore) -> Option<&'static str> {
+        let (_, printed) = self.file(store)?.split_once(FIRST_LINE).expect("each recipe has this line");
+        Some(printed)
+    }
+
+    /// The code for each store in which the data can be. The lock's own database comes first.
+    pub fn in_all_stores(self) -> Vec<(DataStore, &'static str)> {
+        let mut stores = Vec::from_iter(DataStore::ALL.iter().map(|(store, ..)| *store));
+        // The lock can share a transaction only with data in its own database.
+        stores.sort_by_key(|store| self.in_own_transaction(*store).is_none());
+        stores.into_iter().filter_map(|store| Some((store, self.in_store(store)?))).collect()
+    }
+
+    fn file(self, store: DataStore) -> Option<&'static str> {
+        use DataStore::*;
+        Some(match (self.fix, store) {
+            (Fix::InTransaction, _) => self.in_own_transaction(store)?,
+            (Fix::VersionCheck, Postgres | Mysql) => include_str!("version_sql.py"),
+            (Fix::VersionCheck, DynamoDb) => include_str!("version_dynamodb.py"),
+            (Fix::VersionCheck, ObjectStore) => include_str!("version_object.py"),
+            (Fix::Fence, Postgres | Mysql) => include_str!("fence_sql.py"),
+            (Fix::Fence, DynamoDb) => include_str!("fence_dynamodb.py"),
+            (Fix::Fence, ObjectStore) => include_str!("fence_object.py"),
+            (Fix::UniqueIndex, Postgres | Mysql) => include_str!("unique_index.py"),
+            (Fix::OneTransaction, Postgres | Mysql) => include_str!("one_transaction.py"),
+            (Fix::ResumableSteps, Postgres | Mysql) => include_str!("resumable_steps.py"),
+            (Fix::IdempotencyKey, Postgres | Mysql) => include_str!("idempotency_key.py"),
+            (Fix::ClaimFirst, Postgres | Mysql) => include_str!("claim_first.py"),
+            (Fix::TickKey, Postgres | Mysql) => include_str!("tick_key.py"),
+            _ => return None,
+        })
+    }
+
+    fn in_own_transaction(self, store: DataStore) -> Option<&'static str> {
+        use DataStore::*;
+        let (update, insert) = match (self.lock, store) {
+            ("postgres-advisory", Postgres) => {
+                (include_str!("transaction_advisory.py"), include_str!("insert_advisory.py"))
+            }
+            ("mysql-get-lock", Mysql) => {
+                (include_str!("transaction_get_lock.py"), include_str!("insert_get_lock.py"))
+            }
+            ("sql-for-update", Postgres | Mysql) => {
+                (include_str!("transaction_row.py"), include_str!("insert_row.py"))
+            }
+            _ => return None,
+        };
+        Some(if self.inserts { insert } else { update })
+    }
 }
 
 /// Says where a program finds the token of the model `lock`.
@@ -60,7 +92,10 @@ pub(crate) fn token_source(lock: &str) -> &'static str {
         "zookeeper" => {
             "The token is the `czxid` in the `Stat` of your lock's node. Curator does not return it."
         }
-        "consul" => "The token is the `LockIndex` of the lock's key. Use it only if its `Session` is yours.",
+        "consul" => {
+            "The token is the `ModifyIndex` of the lock's key, if its `Session` is yours. `LockIndex` starts again \
+             when the key is deleted, as `consul lock` does."
+        }
         "raft" => "The token is the index of the log entry that grants the lock.",
         "coordinator" => "The token is the revision of the write that takes the lease.",
         "sql-lease" => {
@@ -79,7 +114,7 @@ mod tests {
 
     #[test]
     fn the_code_for_the_database_of_the_lock_comes_first() {
-        let first = |lock| recipes(Cure::VersionCheck, lock)[0].0;
+        let first = |lock| RecipeFor { fix: Fix::VersionCheck, lock, inserts: false }.in_all_stores()[0].0;
         assert_eq!(first("mysql-get-lock"), DataStore::Mysql);
         assert_eq!(first("redis"), DataStore::Postgres);
     }

@@ -31,7 +31,7 @@ pub(crate) fn keep<'a>(
     let absent =
         entries(list).find(|entry| !selection.variants().any(|(_, it)| selects(catalogue, entry, it)));
     if let Some(entry) = absent.filter(|entry| !is_glob(entry) && catalogue.system(entry).is_none()) {
-        return Err(catalogue.unknown_lock("lock", entry));
+        return Err(catalogue.unknown_lock("lock", entry, []));
     }
     for SelectedScenario { scenario, variants, .. } in &mut selection.scenarios {
         variants

@@ -1,6 +1,6 @@
 //! Finds the locks that a word on the command line names, for the commands that need no scenario.
 
-use super::usual_names::own_name;
+use super::usual_names::{nearest_model, other_names, own_name};
 use super::{RunRequest, Selection};
 use crate::{Catalogue, Refused, ScenarioIndex};
 use fencepost_scenario::{Scenario, Variant, parse};
@@ -17,10 +17,17 @@ pub fn resolve(catalogue: &Catalogue, index: &ScenarioIndex, what: &str) -> Resu
     Selection::resolve(catalogue, index, &RunRequest::of(&[what])).or_else(|refused| match refused {
         Refused::Bad { .. } if is_word => match variant_named(catalogue, &own_name(what)) {
             Some(variant) => selected(variant),
-            None => Err(catalogue.unknown_lock("lock, preset or scenario", &own_name(what))),
+            None => Err(unknown(catalogue, &own_name(what))),
         },
         other => Err(other),
     })
+}
+
+fn unknown(catalogue: &Catalogue, name: &str) -> Refused {
+    match nearest_model(name) {
+        Some(help) => Refused::bad(format!("`{name}` has no model of its own"), help),
+        None => catalogue.unknown_lock("lock, preset or scenario", name, other_names()),
+    }
 }
 
 /// `None` unless the word names a lock by itself, or is the path of a system file.

@@ -26,3 +26,37 @@ pub fn own_name(typed: &str) -> String {
     let known = USUAL_NAMES.iter().find(|(_, others)| others.contains(&lock));
     format!("{}{}", known.map_or(lock, |(own, _)| own), cure.map_or("", Cure::suffix))
 }
+
+/// Stores and libraries that have no model, each with the nearest one and how it differs.
+const WITHOUT_MODEL: &[(&[&str], &str)] = &[
+    (
+        &["mongodb", "mongo"],
+        "the nearest is `sql-lease`, a record with an owner and an expiry. Unlike it, a write without the write concern \
+         `majority` can be lost in a failover (`--servers 2`), and a TTL index deletes only once a minute",
+    ),
+    (
+        &["s3", "gcs", "azure-blob", "object-store"],
+        "the nearest is `sql-lease --set clock=client`, a conditional write whose expiry the clients judge. An object \
+         store is slower (`--latency`). Azure's blob leases expire at the server, as in plain `sql-lease`",
+    ),
+    (
+        &["sqlserver", "sql-server", "mssql", "sp-getapplock"],
+        "the nearest is `postgresql`, because `sp_getapplock` also belongs to a session or a transaction. SQL Server \
+         notices a dead client much sooner, and the printed code does not fit it",
+    ),
+    (
+        &["laravel", "withoutoverlapping", "ononeserver"],
+        "the nearest is `redis`. `WithoutOverlapping` never expires unless you call `expireAfter`: add \
+         `--set expiry=false`. `onOneServer` keeps a key for each tick, and never releases it",
+    ),
+];
+
+/// The nearest model for a name from [`own_name`]; `None` unless it is known to have none of its own.
+pub(crate) fn nearest_model(name: &str) -> Option<&'static str> {
+    WITHOUT_MODEL.iter().find(|(names, _)| names.contains(&name)).map(|(_, help)| *help)
+}
+
+pub(crate) fn other_names() -> impl Iterator<Item = &'static str> {
+    let of_models = USUAL_NAMES.iter().flat_map(|(_, others)| others.iter());
+    of_models.chain(WITHOUT_MODEL.iter().flat_map(|(names, _)| names.iter())).copied()
+}

@@ -93,7 +93,7 @@ pub(crate) fn margin(catalogue: &Catalogue, args: &MarginArgs, supervision: &Sup
 /// The lock with the work that `compare` gives it by default.
 fn ordinary_work(catalogue: &Catalogue, lock: Variant) -> Result<Selection, Refused> {
     let (vocabulary, name, lease) = (catalogue.vocabulary(), lock.name.clone(), lock.lease());
-    let text = JobScenario::Work.text(&[JobRow { job: Job::default(), lock, cure_of: None }], &vocabulary);
+    let text = JobScenario::Work.text(&[JobRow::named(Job::default(), lock)], &vocabulary);
     let scenario = parse(JobScenario::Work.word(), &name, &text, &vocabulary)?;
     let lease = lease.map_or("no lease".to_owned(), |it| format!("a lease of {it}"));
     let work = scenario.plan(&name, 0).workload.hold.max();

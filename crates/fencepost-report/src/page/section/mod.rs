@@ -39,6 +39,9 @@ pub struct Section {
 /// The sections that are open from the start. They come first.
 pub const OPEN: usize = 3;
 
+/// The anchors of the sections that take costs from the random runs.
+pub const OF_COSTS: [&str; 4] = ["latency", "throughput", "deaths", "comparison"];
+
 pub const SECTIONS: &[Section] = &[
     Section { anchor: "latency", title: "Latency", render: latency::render },
     Section { anchor: "throughput", title: "Throughput", render: throughput::render },

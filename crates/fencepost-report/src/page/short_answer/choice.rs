@@ -1,29 +1,24 @@
-//! Words the recommendation, and what each safe row costs and assumes.
+//! Words the recommendation.
 
 use super::Verdict;
-use crate::formatting::{as_set, counted, distinct, in_words};
+use crate::formatting::{as_set, counted, list};
 use crate::grid::safety::gap;
 use crate::job_remarks::untested_workload;
-use crate::page::ReportContext;
-use crate::page::recommendation::LockResults;
 use fencepost_explore::grid::{GridLock, GridTable};
-use fencepost_job::{Choice, JobAnswer, Objection, RowAnswer};
-use fencepost_model::{Assumption, Gate, Span};
-use fencepost_scenario::Cure;
+use fencepost_job::{Choice, Fix, JobAnswer, MistakeResult, Objection, RowAnswer};
+use fencepost_model::Gate;
+use fencepost_scenario::Mistake;
 
 impl Verdict {
     pub fn of(table: &GridTable, job: &JobAnswer) -> Verdict {
-        match job.choice {
-            Some(Choice::Take(index)) => {
-                Verdict::taking(&job.rows[index], &table.locks[index], job.are_named)
-            }
-            Some(Choice::Nearest(index)) => {
-                Verdict::none(why_not(table, &job.rows[index], &table.locks[index]))
-            }
-            Some(Choice::NoExclusion) => {
-                Verdict::none("Several clients hold the lock at once, even without a fault.".to_owned())
-            }
-            None => Verdict::none("Only the table was computed.".to_owned()),
+        let verdict = match (job.choice, job.picks.as_ref().filter(|_| job.compares_locks)) {
+            (Some(_), Some(picks)) => Verdict::of_picks(table, job, picks),
+            (Some(Choice::Take(index)), _) => Verdict::taking(job, &job.rows[index], &table.locks[index]),
+            _ => Verdict::none(why_none(table, job)),
+        };
+        match &job.mistake {
+            Some(mistake) => verdict.after(mistake),
+            None => verdict,
         }
     }
 
@@ -31,27 +26,89 @@ impl Verdict {
         Verdict { headline: "No recommendation".to_owned(), reason, recommended: None }
     }
 
-    fn taking(row: &RowAnswer, lock: &GridLock, are_named: bool) -> Verdict {
-        let verb = if are_named { "Keep" } else { "Take" };
-        let headline = match row.cure_of.as_ref().zip(Cure::of_gate(gate_of(lock))) {
-            Some((lock, Cure::VersionCheck)) => {
-                format!("{verb} {lock}, and add a version check to the write")
+    fn taking(job: &JobAnswer, row: &RowAnswer, lock: &GridLock) -> Verdict {
+        let mut headline = format!("{} {}", if job.are_named { "Keep" } else { "Take" }, row.lock_name());
+        if row.has_endless_outage() {
+            headline += " only if a dead holder may block it for ever";
+        }
+        headline += &match &row.fixes[..] {
+            [] if row.has_endless_outage() => String::new(),
+            [] => " as it is".to_owned(),
+            [first @ .., last] => {
+                String::from_iter(first.iter().map(|fix| format!(", {}", fix.meaning())))
+                    + ", and "
+                    + last.meaning()
             }
-            Some((lock, Cure::Fence)) => {
-                format!("{verb} {lock}, and check its fencing token in reads and writes")
-            }
-            Some((lock, Cure::SameTransaction)) => {
-                format!("{verb} {lock}, and write in the lock's own transaction")
-            }
-            None => format!("{verb} {} as it is", row.name),
         };
         let runs = counted(row.mixed.as_ref().map_or(0, |it| it.runs), "run");
         let scale = scale(row, lock).unwrap_or_default();
-        let mut reason = format!(
-            "That protected the data under every fault in the table, and in {runs} with mixed faults{scale}."
+        let mut sentences = Vec::new();
+        if row.fixes.contains(&Fix::Expiry) {
+            sentences.push("Without an expiry, a dead holder causes an endless outage.".to_owned());
+        }
+        sentences.push(match job.kind.has_data() {
+            true => format!("That protected the data under every fault in the table, and in {runs} with mixed faults{scale}."),
+            false => "A second holder only repeats the work, so the job needs no check and no fence.".to_owned(),
+        });
+        sentences.extend(super::operations::all_clear(row));
+        sentences.extend(tie(job, row));
+        Verdict { headline, reason: sentences.join(" "), recommended: Some(row.name.clone()) }
+    }
+
+    /// Puts the cure of a stated mistake first.
+    fn after(self, result: &MistakeResult) -> Verdict {
+        let Some(mistake) = Mistake::of(&result.mistake) else { return self };
+        let (cure, harm) = match mistake {
+            Mistake::ReadBeforeLock => ("Read the data afresh, after you have the lock", "lost an update"),
+            Mistake::CommitAfterRelease => ("Commit before you release the lock", "lost an update"),
+            Mistake::WriterWithoutLock => ("Let every writer take the same lock", "lost an update"),
+            Mistake::NeverReleases => {
+                ("Release the lock on every path, and give the work a time-out", "blocked all other clients")
+            }
+        };
+        let MistakeResult { runs, harmed, harmed_without_it, .. } = result;
+        let found = format!(
+            "With no fault at all, the mistake `{}` {harm} in {} of {runs} runs",
+            mistake.word(),
+            harmed.len()
         );
-        reason.extend(super::operations::all_clear(row).map(|sentence| format!(" {sentence}")));
-        Verdict { headline, reason, recommended: Some(row.name.clone()) }
+        let Verdict { headline, reason, recommended } = self;
+        if !result.is_confirmed() {
+            let reason = format!("{reason} {found}, against {harmed_without_it} without it.");
+            return Verdict { headline, reason, recommended };
+        }
+        let reason = format!("{found}, and in none without it. After that: {headline}. {reason}");
+        Verdict { headline: cure.to_owned(), reason, recommended }
+    }
+}
+
+/// Names the other locks that are as good as the recommended one.
+fn tie(job: &JobAnswer, row: &RowAnswer) -> Option<String> {
+    let picks = job.picks.as_ref()?;
+    let tied = picks
+        .correct_data
+        .rows
+        .iter()
+        .chain(&picks.double_work.rows)
+        .map(|index| job.rows[*index].lock_name());
+    let others = Vec::from_iter(tied.filter(|name| *name != row.lock_name()));
+    (!others.is_empty()).then(|| format!("It ties with {}.", list(others)))
+}
+
+pub(super) fn endless_outage(row: &RowAnswer) -> Option<String> {
+    let name = row.lock_name();
+    row.has_endless_outage().then(|| format!("With {name}, a dead holder causes an endless outage."))
+}
+
+pub(super) fn why_none(table: &GridTable, job: &JobAnswer) -> String {
+    match job.choice {
+        Some(Choice::Take(index) | Choice::Nearest(index)) => {
+            why_not(table, &job.rows[index], &table.locks[index])
+        }
+        Some(Choice::NoExclusion) => {
+            "Several clients hold the lock at once, even without a fault.".to_owned()
+        }
+        None => "Only the table was computed.".to_owned(),
     }
 }
 
@@ -75,7 +132,7 @@ fn why_not(table: &GridTable, row: &RowAnswer, lock: &GridLock) -> String {
 }
 
 /// `None` if the table does not show that the row is safe for the job.
-fn against_safe_row(objection: &Objection) -> Option<String> {
+pub(super) fn against_safe_row(objection: &Objection) -> Option<String> {
     let reason = match objection {
         Objection::UntestedWorkload(_) | Objection::NotSafe | Objection::NotKnown => return None,
         Objection::PlantedBug => "the lock has a planted bug",
@@ -83,67 +140,23 @@ fn against_safe_row(objection: &Objection) -> Option<String> {
         Objection::BreaksPromise => "the lock breaks a promise",
         Objection::Contradiction => "its settings do not fit the job",
         Objection::UncheckedWrites => "nothing checks the writes, so a longer fault can do damage",
+        Objection::NoFixForPool => {
+            "no check at the data can limit a pool, so the margins in the table are all that protects it"
+        }
         Objection::MixedFaultsNotTried => "mixed faults were not tried; `fencepost verify` tries them",
         Objection::MixedFaults(what) => &format!("runs with mixed faults {what}"),
     };
     Some(reason.to_owned())
 }
 
-/// Each safe row with its cost and what it assumes, or with the reason against it.
-pub(super) fn safe_rows<'a>(
-    report: &ReportContext<'_>,
-    table: &GridTable,
-    job: &'a JobAnswer,
-) -> Vec<(&'a str, String)> {
-    let text = |row: &RowAnswer, lock: &GridLock| {
-        if let Some(objection) = &row.objection {
-            return Some(format!("not recommended: {}", against_safe_row(objection)?));
-        }
-        let safe = SafeRow { lock, record: report.records.iter().find(|it| it.lock.name == lock.name) };
-        let bug = if row.has_bug() { ". The lock has a bug, which `fencepost verify` shows" } else { "" };
-        Some(format!("{}. Assumes {}{bug}", safe.cost(), safe.assumptions()))
-    };
-    job.rows.iter().zip(&table.locks).filter_map(|(row, lock)| Some((&*row.name, text(row, lock)?))).collect()
-}
-
 pub(super) fn gate_of(lock: &GridLock) -> Gate {
     Gate::of(&lock.head.gate).unwrap_or_default()
 }
 
-/// The heading of a row in the table, where a cure stands below its lock.
+/// The heading of a row in the table. A fix stands below its lock, and is indented below a fix that it builds on.
 pub(super) fn label(row: &RowAnswer, lock: &GridLock) -> String {
-    match Cure::of_gate(gate_of(lock)).filter(|_| row.cure_of.is_some()) {
-        Some(Cure::VersionCheck) => " + version check".to_owned(),
-        Some(Cure::SameTransaction) => " + in transaction".to_owned(),
-        _ => lock.name.clone(),
-    }
-}
-
-struct SafeRow<'a> {
-    lock: &'a GridLock,
-    record: Option<&'a LockResults<'a>>,
-}
-
-impl SafeRow<'_> {
-    fn servers(&self) -> u64 {
-        self.lock.head.job.map_or(0, |job| job.servers)
-    }
-
-    fn cost(&self) -> String {
-        let median = self.record.and_then(|it| it.cost).map(|it| Span::from_micros(it.median_us));
-        let time = median.map(|time| format!(", {} a grant", in_words(time)));
-        counted(self.servers(), "server") + &time.unwrap_or_default()
-    }
-
-    fn assumptions(&self) -> String {
-        let of_gate = match gate_of(self.lock) {
-            Gate::SameTransaction => "one database, no replica",
-            gate if gate.needs_tokens() && self.servers() == 1 => "no replica, no restored backup",
-            gate if gate.needs_tokens() => "servers that keep their data",
-            _ => "that all writers check",
-        };
-        let of_lock = self.record.iter().flat_map(|it| it.assumptions[1].iter().flatten());
-        let of_lock = of_lock.filter(|it| **it != Assumption::NoLossOrDuplicate).map(|it| it.word());
-        distinct([of_gate].into_iter().chain(of_lock)).join(", ")
+    match row.fixes[..] {
+        [] | [Fix::Fence] => lock.name.clone(),
+        [.., last] => format!("{}+ {}", " ".repeat(row.fixes.len()), last.word()),
     }
 }

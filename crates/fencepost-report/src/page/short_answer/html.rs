@@ -1,8 +1,10 @@
 //! The short answer at the top of a page.
 
-use super::{Code, ShortAnswer};
+use super::assumed::MISTAKES;
+use super::lock_table::COMPARISON;
+use super::{Code, Comparison, ShortAnswer, charts};
 use crate::formatting::with_units_joined;
-use crate::grid::short::{OUTAGE, QUESTION};
+use crate::grid::short::OUTAGE;
 use crate::page::format::sentence;
 use crate::page::section::{anchor, class};
 use maud::{Markup, html};
@@ -18,6 +20,10 @@ impl ShortAnswer<'_> {
 
     pub(in crate::page) fn html(&self) -> Markup {
         html! { div #answer {
+            @if let Some(locks) = &self.locks {
+                (locks.html())
+                div.charts { (charts::safe_ranges(&locks.table)) @if let Some(job) = self.job { (charts::grants(job)) } }
+            }
             (self.html_table())
             p.note { @for key in &self.keys { (sentence(key)) br; } }
             @if let Some(code) = &self.code { (code.html()) }
@@ -25,8 +31,13 @@ impl ShortAnswer<'_> {
                 h3 { (part.heading) }
                 dl.words { @for (label, text) in &part.rows { dt { (label) } dd { (sentence(&with_units_joined(text, "\u{a0}"))) } } }
             }
-            (super::operations::html(self.rows))
+            @if self.gives_advice() { h3 { "Which mistakes does no lock survive?" } p { (sentence(MISTAKES)) } }
+            @if let Some(job) = self.job {
+                @if self.locks.is_none() { (charts::grants(job)) }
+                (super::operations::html(&job.rows))
+            }
             h3 { "Settings" }
+            @if self.job.is_some() { p { (sentence(&self.about_job().join(" "))) } }
             table.settings { tbody { @for (topic, fact) in self.settings() {
                 tr { th scope="row" { (topic) } td { (fact.strip_prefix(topic).unwrap_or(&fact).trim_start()) } }
             } } }
@@ -36,7 +47,7 @@ impl ShortAnswer<'_> {
     fn html_table(&self) -> Markup {
         let grid = &self.grid;
         html! { table.short {
-            caption { (QUESTION) }
+            caption { (self.question) }
             thead { tr {
                 th scope="col" { "lock" }
                 @for (family, _) in &grid.columns { th scope="col" title=(family.meaning()) { (family.word()) } }
@@ -60,6 +71,29 @@ impl ShortAnswer<'_> {
     }
 }
 
+impl Comparison<'_> {
+    fn html(&self) -> Markup {
+        html! {
+            table.short.locks {
+                caption { (COMPARISON) }
+                thead { tr { th scope="col" {} @for lock in &self.table.locks { th scope="col" { (lock.name) } } } }
+                tbody { @for row in &self.table.rows { tr {
+                    th scope="row" { (row.whole_label()) }
+                    @for (cell, tone) in &row.cells {
+                        td class={ "is-" (class(*tone)) } { (with_units_joined(cell, "\u{a0}")) }
+                    }
+                } } }
+            }
+            p.note { "Messages are those of one acquire and its release. The time is that of an acquire without a rival." }
+            ul.causes { @for it in &self.differences { li { (it.text) " " code { (it.run) } } } }
+            @if !self.differences.is_empty() {
+                p.note { "To see a run, give it to " code { "fencepost replay" } " in the folder of this report." }
+            }
+            @for shared in &self.shared { p { (sentence(shared)) } }
+        }
+    }
+}
+
 impl Code {
     fn html(&self) -> Markup {
         html! {
@@ -71,7 +105,7 @@ impl Code {
                     p.note { (sentence(store.meaning())) }
                 }
             }
-            @for note in &self.notes { p { (sentence(note)) } }
+            @if let Some(note) = self.note { p { (sentence(note)) } }
         }
     }
 }

@@ -40,6 +40,16 @@ pub(super) fn of_two_holders(job: &JobAnswer) -> Vec<(&str, String)> {
     safe.map(|row| (&*row.name, margins(row))).filter(|(_, text)| !text.is_empty()).collect()
 }
 
+pub(super) fn of_two_leaders(job: &JobAnswer) -> Vec<(&str, String)> {
+    let margins = |row: &RowAnswer| {
+        let harmful = row.two_holders.iter().filter(|it| it.tolerated != Tolerated::All);
+        list(distinct(harmful.map(|it| tolerated(&it.tolerated))))
+    };
+    // A check at the data does not change who leads.
+    let rows = job.rows.iter().filter(|row| row.cure_of.is_none() || row.guarded_by.is_none());
+    rows.map(|row| (&*row.name, margins(row))).filter(|(_, text)| !text.is_empty()).collect()
+}
+
 fn lines(table: &GridTable, row: &RowAnswer) -> Vec<String> {
     let mut all = Vec::new();
     for changes in distinct(row.widenings.iter().map(|it| &it.changes)) {

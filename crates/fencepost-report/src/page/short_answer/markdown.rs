@@ -1,26 +1,49 @@
 //! The short answer at the top of a summary or a decision record.
 
-use super::{Code, ShortAnswer};
-use crate::formatting::markdown_sentence as text;
-use crate::grid::short::{OUTAGE, QUESTION};
+use super::lock_table::COMPARISON;
+use super::{Code, Comparison, ShortAnswer};
+use crate::formatting::{inline_code, markdown_sentence as text};
+use crate::grid::short::OUTAGE;
 
 impl ShortAnswer<'_> {
     /// Everything below the headline. `level` has the marks of its headings, such as `##`.
     pub(in crate::page) fn markdown(&self, level: &str) -> String {
         let reason = self.verdict.iter().map(|it| &it.reason).filter(|it| !it.is_empty());
         let mut all = Vec::from_iter(reason.chain(&self.remarks).map(|it| text(it)));
-        all.extend([format!("{level} {QUESTION}"), self.markdown_table(), text(&self.keys.join(" "))]);
-        if let Some(Code { recipes, notes }) = &self.code {
-            let (store, code) = recipes[0];
-            all.push(format!("{level} {}, for {}", Code::HEADING, store.word()));
-            all.extend([format!("```sql\n{code}```"), text(&notes.join(" "))]);
-        }
+        all.extend(self.markdown_tables(level));
+        all.extend(self.markdown_code(level));
         for part in &self.parts {
             all.push(format!("{level} {}", part.heading));
             all.push(two_columns(part.rows.iter().map(|(label, it)| (&**label, it.clone()))));
         }
-        all.extend([format!("{level} Settings"), two_columns(self.settings().into_iter())]);
+        all.extend([format!("{level} Settings"), self.markdown_settings()]);
         all.join("\n\n") + "\n\n"
+    }
+
+    pub(super) fn markdown_settings(&self) -> String {
+        format!("{}\n\n{}", text(&self.about_job().join(" ")), two_columns(self.settings().into_iter()))
+            .trim_start()
+            .to_owned()
+    }
+
+    /// The table about the locks, if there is one, and the table of faults. Each has a heading.
+    pub(super) fn markdown_tables(&self, level: &str) -> Vec<String> {
+        let mut all = Vec::new();
+        if let Some(locks) = &self.locks {
+            all.extend([format!("{level} {COMPARISON}"), lock_table(locks)]);
+            let causes =
+                locks.differences.iter().map(|it| format!("- {} ({})", text(&it.text), inline_code(&it.run)));
+            all.extend([Vec::from_iter(causes).join("\n"), text(&locks.shared.join(" "))]);
+        }
+        all.extend([format!("{level} {}", self.question), self.markdown_table(), text(&self.keys.join(" "))]);
+        all
+    }
+
+    pub(super) fn markdown_code(&self, level: &str) -> Vec<String> {
+        let Some(Code { recipes, note }) = &self.code else { return Vec::new() };
+        let (store, code) = recipes[0];
+        let heading = format!("{level} {}, for {}", Code::HEADING, store.word());
+        [heading, format!("```python\n{code}```")].into_iter().chain(note.map(text)).collect()
     }
 
     fn markdown_table(&self) -> String {
@@ -36,6 +59,16 @@ impl ShortAnswer<'_> {
         lines.extend((!self.measured.is_empty()).then(|| row(measured.chain(["-"]))));
         lines.join("\n")
     }
+}
+
+fn lock_table(Comparison { table, .. }: &Comparison<'_>) -> String {
+    let mut lines = vec![row([""].into_iter().chain(table.locks.iter().map(|lock| &*lock.name)))];
+    lines.push(format!("|{}", " --- |".repeat(table.locks.len() + 1)));
+    for line in &table.rows {
+        let label = line.whole_label();
+        lines.push(row([&*label].into_iter().chain(line.cells.iter().map(|(cell, _)| &**cell))));
+    }
+    lines.join("\n")
 }
 
 fn row<'a>(cells: impl IntoIterator<Item = &'a str>) -> String {

@@ -2,12 +2,19 @@
 //!
 //! [`ShortAnswer`] has its words. The terminal, the page and Markdown only arrange them.
 
+mod assumed;
+mod charts;
 mod choice;
+mod differences;
+mod fixes;
 mod headroom;
 mod html;
 mod limits;
+mod lock_table;
 mod markdown;
 mod operations;
+mod picks;
+mod record;
 mod terminal;
 
 pub use terminal::{after_table, job_table, short_answer, story_command};
@@ -17,17 +24,18 @@ use crate::ci::review;
 use crate::formatting::{as_set, distinct};
 use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
-use crate::grid::short::{AT_RISK, ShortGrid};
+use crate::grid::short::{AT_RISK, QUESTION, ShortGrid};
 use crate::grid::{settings, words};
-use crate::recipe::{DataStore, OUTSIDE_CALLS, REPEATED_WORK, recipes, token_source};
 use choice::gate_of;
-use fencepost_explore::grid::{FaultFamily, GridLock, GridTable};
-use fencepost_job::{Choice, FaultHeadroom, HazardFacts, JobAnswer, RowAnswer};
+use differences::Difference;
+use fencepost_explore::grid::{FaultFamily, GridTable};
+use fencepost_job::{Choice, FaultHeadroom, HazardFacts, JobAnswer, JobKind, Pick};
 use fencepost_model::Gate;
-use fencepost_scenario::Cure;
+use fixes::Code;
+use lock_table::LockTable;
 
 const LIMITS: &str = "What sets each limit?";
-const ONE_ROW: &str = "The job updates one existing row.";
+const WARNINGS: &str = "What should you know about the library?";
 
 pub(super) struct ShortAnswer<'a> {
     table: &'a GridTable,
@@ -42,8 +50,19 @@ pub(super) struct ShortAnswer<'a> {
     keys: Vec<String>,
     parts: Vec<Part>,
     code: Option<Code>,
-    /// Empty unless `compare` has made the run.
-    rows: &'a [RowAnswer],
+    /// The question that `grid` answers.
+    question: String,
+    /// `None` unless the answer compares locks. It then stands before `grid`.
+    locks: Option<Comparison<'a>>,
+    /// `None` unless `compare` has made the run.
+    job: Option<&'a JobAnswer>,
+}
+
+struct Comparison<'a> {
+    table: LockTable<'a>,
+    differences: Vec<Difference>,
+    /// Sentences about that which is the same for all locks.
+    shared: Vec<String>,
 }
 
 #[derive(serde::Serialize)]
@@ -60,19 +79,13 @@ struct Part {
     rows: Vec<(String, String)>,
 }
 
-struct Code {
-    /// At least one.
-    recipes: Vec<(DataStore, &'static str)>,
-    notes: Vec<&'static str>,
-}
-
 impl<'a> ShortAnswer<'a> {
     /// `None` if the run has no table.
     pub fn of(report: &ReportContext<'a>) -> Option<ShortAnswer<'a>> {
         let job = report.loaded.answer.as_ref();
         let mut answer = ShortAnswer::of_table(report.loaded.grid.main_table()?, job);
         if let Some(job) = job {
-            answer.add_verdict(report, job);
+            answer.add_verdict(report.loaded, job);
             answer.parts.insert(0, Part::of(headroom::HEADING, headroom::rows(job)));
         }
         answer.parts.retain(|part| !part.rows.is_empty());
@@ -81,11 +94,26 @@ impl<'a> ShortAnswer<'a> {
 
     /// The part of the answer that needs no runs beyond the table.
     fn of_table(table: &'a GridTable, job: Option<&'a JobAnswer>) -> ShortAnswer<'a> {
-        let grid = ShortGrid::of(table);
+        let mut grid = ShortGrid::of(table);
+        if let Some(job) = job.filter(|job| !job.kind.has_data()) {
+            grid.show(&Vec::from_iter(job.rows.iter().map(|row| &row.two_holders[..])));
+        }
         let parts = vec![Part::of(LIMITS, grid.causes()), Part::of(OTHER_HARMS, other_harms(&grid))];
         let (keys, remarks, measured) = (keys(&grid), Vec::new(), Vec::new());
-        let mut answer =
-            ShortAnswer { table, grid, verdict: None, remarks, measured, keys, parts, rows: &[], code: None };
+        let question = job.map_or(QUESTION.to_owned(), |job| assumed::question(job.kind));
+        let mut answer = ShortAnswer {
+            table,
+            grid,
+            verdict: None,
+            remarks,
+            measured,
+            keys,
+            parts,
+            code: None,
+            question,
+            locks: None,
+            job,
+        };
         if let Some(job) = job {
             answer.add_job(job);
         }
@@ -97,12 +125,27 @@ impl<'a> ShortAnswer<'a> {
 
     /// The numbers on which the table rests, each after its topic.
     fn settings(&self) -> Vec<(&'static str, String)> {
-        let job = (!self.rows.is_empty()).then(|| ("job", ONE_ROW.to_owned()));
-        job.into_iter().chain(settings::facts(self.table)).collect()
+        let mut all = settings::facts(self.table);
+        all.extend(self.job.map(|job| assumed::facts(self.table, job)).unwrap_or_default());
+        all
+    }
+
+    /// Sentences about the job and its data.
+    fn about_job(&self) -> Vec<String> {
+        self.job.iter().flat_map(|job| [Some(assumed::job(job)), assumed::data(job)]).flatten().collect()
+    }
+
+    /// Whether the answer goes on to say what to change. A guard only says whether the margins hold.
+    fn gives_advice(&self) -> bool {
+        self.job.is_some_and(|job| job.judged_guard().is_none())
     }
 
     fn add_job(&mut self, job: &'a JobAnswer) {
-        self.rows = &job.rows;
+        self.locks = LockTable::of(job).map(|table| Comparison {
+            differences: table.differences(self.table),
+            shared: table.shared(job),
+            table,
+        });
         self.remarks = remarks(job);
         self.keys.extend(words::doubts(&[self.table]));
         self.keys.extend(stop_key(self.table, job));
@@ -117,9 +160,9 @@ impl<'a> ShortAnswer<'a> {
         }
     }
 
-    fn add_verdict(&mut self, report: &ReportContext<'_>, job: &JobAnswer) {
+    fn add_verdict(&mut self, loaded: &LoadedRun, job: &JobAnswer) {
         if let Some(guard) = job.judged_guard() {
-            let headline = review::headline(guard, &report.loaded.verdict(None));
+            let headline = review::headline(guard, &loaded.verdict(None));
             self.verdict = Some(Verdict { headline, reason: String::new(), recommended: None });
             let gated = self.table.locks.iter().filter(|lock| gate_of(lock) != Gate::None);
             self.keys.extend(
@@ -134,21 +177,24 @@ impl<'a> ShortAnswer<'a> {
         if !limits.is_empty() || job.omits_trials {
             self.parts[0].rows = limits;
         }
-        if let Some(why) = report.loaded.incomplete() {
+        if let Some(why) = loaded.incomplete() {
             self.verdict = Some(Verdict::none(format!("The run is incomplete: {why}.")));
             return;
         }
         let mut verdict = Verdict::of(self.table, job);
-        if job.omits_trials {
+        if job.omits_trials && !job.compares_locks {
             verdict.reason += " To try other settings and maintenance operations, name one lock or add `-v`.";
         }
         self.verdict = Some(verdict);
-        self.parts
-            .insert(0, Part::of("Which locks protect the data?", choice::safe_rows(report, self.table, job)));
+        self.parts.insert(0, Part::of(fixes::HEADING, fixes::rows(self.table, job)));
+        if job.kind == JobKind::Leader {
+            self.parts.insert(1, Part::of("When are there two leaders?", limits::of_two_leaders(job)));
+        }
         if let Some(Choice::Take(best)) = job.choice {
             self.parts.push(Part::of(operations::OF_THE_BEST, operations::rows(&job.rows[best])));
-            self.code = Code::of(&self.table.locks[best]);
+            self.code = Code::of(job.kind, &job.rows[best], &self.table.locks[best]);
         }
+        self.parts.push(Part::of(WARNINGS, assumed::warnings(job)));
     }
 }
 
@@ -157,13 +203,19 @@ impl<'a> ShortAnswer<'a> {
 pub fn answer_line(loaded: &LoadedRun, sheets: &DataSheets) -> Option<String> {
     let answer = ShortAnswer::of(&ReportContext::of(loaded, sheets, None))?;
     let Verdict { headline, reason, recommended } = answer.verdict?;
+    let job = loaded.answer.as_ref()?;
+    let names = |pick: &Pick| Vec::from_iter(pick.rows.iter().map(|index| &job.rows[*index].name));
     let event = serde_json::json!({
         "event": "answer",
         "headline": headline,
         "reason": reason,
         "recommended": recommended,
         "remarks": answer.remarks,
-        "rows": loaded.answer.as_ref()?.rows,
+        "kind": job.kind,
+        "for-double-work": job.picks.as_ref().map(|picks| names(&picks.double_work)),
+        "for-correct-data": job.picks.as_ref().map(|picks| names(&picks.correct_data)),
+        "mistake": job.mistake,
+        "rows": job.rows,
     });
     Some(format!("{event}\n"))
 }
@@ -171,20 +223,6 @@ pub fn answer_line(loaded: &LoadedRun, sheets: &DataSheets) -> Option<String> {
 impl Part {
     fn of(heading: &'static str, rows: Vec<(impl Into<String>, String)>) -> Part {
         Part { heading, rows: rows.into_iter().map(|(label, text)| (label.into(), text)).collect() }
-    }
-}
-
-impl Code {
-    const HEADING: &'static str = "The code to write";
-
-    fn of(row: &GridLock) -> Option<Code> {
-        let (cure, lock) = (Cure::of_gate(gate_of(row))?, &row.head.lock);
-        let notes = match cure {
-            Cure::Fence => vec![token_source(lock), REPEATED_WORK, OUTSIDE_CALLS],
-            Cure::VersionCheck => vec![REPEATED_WORK, OUTSIDE_CALLS],
-            Cure::SameTransaction => vec![OUTSIDE_CALLS],
-        };
-        Some(Code { recipes: recipes(cure, lock), notes }).filter(|code| !code.recipes.is_empty())
     }
 }
 

@@ -4,9 +4,13 @@ use crate::formatting::{distinct, list};
 use fencepost_job::{OperationEffect, OperationResult, RowAnswer};
 use maud::{Markup, html};
 
-pub(super) const OF_THE_BEST: &str =
-    "Which operations break the recommended lock, and what is the safe way? (None strikes the data.)";
-const SCOPE: &str = "The operations strike only the lock's servers and clients, never the data.";
+pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";
+const SPARES_DATA: &str = "None strikes the data.";
+const STRIKES_DATA: &str = "Failovers, restores and empty disks strike the data too.";
+
+fn scope(row: &RowAnswer) -> &'static str {
+    if row.operations.iter().any(|it| it.strikes_data) { STRIKES_DATA } else { SPARES_DATA }
+}
 
 fn safe_way(result: &OperationResult) -> &str {
     match (&result.safe_way, result.effect) {
@@ -34,7 +38,7 @@ pub(super) fn rows(row: &RowAnswer) -> Vec<(&'static str, String)> {
 pub(super) fn all_clear(row: &RowAnswer) -> Option<String> {
     let count = row.operations.len();
     (count > 0 && harmful(row).next().is_none())
-        .then(|| format!("None of {count} operations, such as a restore from a backup, broke it. {SCOPE}"))
+        .then(|| format!("None of {count} operations, such as a restore of the lock's server, broke it."))
 }
 
 /// A table for each lock.
@@ -45,13 +49,14 @@ pub(super) fn html(rows: &[RowAnswer]) -> Markup {
             h3 #operations { "Operations, lock by lock" }
             p.note {
                 "Each operation strikes while a client holds the lock, in a few runs. Those that a model does not offer are left out. "
-                (SCOPE) " For the story of a run, give it to " code { "fencepost replay" } " in the folder of this report."
+                "For the story of a run, give it to " code { "fencepost replay" } " in the folder of this report."
             }
         }
         @for row in tried {
             details {
                 summary { (row.name) ": " (row.operations.len() - harmful(row).count()) " of " (row.operations.len()) " did no harm" }
-                dl.words {
+                p.note { (scope(row)) }
+            dl.words {
                     @for result in &row.operations {
                         dt { (result.name) }
                         dd { (entry(&row.name, result)) }

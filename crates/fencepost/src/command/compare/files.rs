@@ -3,7 +3,7 @@
 use crate::output::print_stderr;
 use crate::output_file::save;
 use fencepost_job::file::{FILE, read_text};
-use fencepost_job::{JobAnswer, OperationEffect, Request};
+use fencepost_job::{JobAnswer, MistakeResult, OperationEffect, Request, ServerLoss};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
 use fencepost_sweep::store::StoredRow;
 use fencepost_sweep::{Catalogue, Refused, SelectedScenario, Selection};
@@ -31,9 +31,15 @@ pub(super) fn save_job_file(
     Ok(())
 }
 
-/// Writes the scenario of each operation that was not harmless.
-pub(super) fn save_operations(answer: &JobAnswer, folder: &Path) -> Result<(), Refused> {
+/// Writes the scenarios of a stated mistake, of each lost server, and of each operation that was not harmless.
+pub(super) fn save_further_scenarios(answer: &JobAnswer, folder: &Path) -> Result<(), Refused> {
+    if let Some(mistake) = &answer.mistake {
+        save(&folder.join(MistakeResult::FILE), &mistake.scenario)?;
+    }
     for row in &answer.rows {
+        if let Some(loss) = row.facts.as_ref().and_then(|facts| facts.server_loss.as_ref()) {
+            save_with_folder(&folder.join(ServerLoss::file(&row.name)), &loss.scenario)?;
+        }
         let mut harmful = row.operations.iter().filter(|it| it.effect != OperationEffect::NoHarm);
         harmful.try_for_each(|it| save_with_folder(&folder.join(it.file(&row.name)), &it.scenario))?;
     }

@@ -66,7 +66,7 @@ pub(super) fn compare(
     });
     let mut results = live.into_inner().expect("printing does not panic").finish();
     let answer = answer?;
-    files::save_operations(&answer, &store.dir)?;
+    files::save_further_scenarios(&answer, &store.dir)?;
     if !stop.is_raised() {
         files::save_job_file(catalogue, request, &answer, &store.dir)?;
     }
@@ -159,7 +159,7 @@ impl FinishedJob<'_> {
         } else {
             print(&match request.is_judged() {
                 true => short_answer(loaded, &sheets, terminal_width()),
-                false => after_table(loaded, &sheets),
+                false => after_table(loaded, &sheets, args.verbose),
             });
             if exit != Exit::AsExpected {
                 print(&stored::first_finding(&loaded.rows, &results.not_repeated, &verdict.summary));

@@ -5,6 +5,7 @@ mod files;
 mod guard;
 mod job;
 mod live;
+mod own_values;
 
 pub(super) use job::recommendation;
 
@@ -14,6 +15,7 @@ use super::shared_args::{ExecutionArgs, JobArgs, time_of_job};
 use super::{Outcome, index};
 use crate::output::print_data;
 use crate::supervisor::Supervision;
+use crate::typed_command::quoted_path;
 use clap::Args;
 use differences::show_differences;
 use fencepost_job::file::is_job;
@@ -23,6 +25,7 @@ use fencepost_report::ci::refusal_annotations;
 use fencepost_scenario::Job;
 use fencepost_sweep::{Catalogue, Refused, Seeds};
 use guard::GuardArgs;
+use own_values::OwnValue;
 use std::path::{Path, PathBuf};
 
 /// The locks to compare if none is named.
@@ -42,6 +45,31 @@ pub(crate) struct CompareArgs {
     /// Time after which a holder gives up a write to the data [default: 1s]
     #[arg(long, value_name = "TIME", value_parser = time_of_job)]
     pub write_timeout: Option<Span>,
+    /// What the job does under the lock. That decides which harm counts, and which fix is right [default: row]
+    ///
+    /// - row: reads one existing row or document, and writes it back
+    ///
+    /// - repeatable: doing it twice is harmless, as with a clean-up, a cache refill or a reconciler
+    ///
+    /// - create: checks that a record is missing, and inserts it
+    ///
+    /// - steps: makes several writes, each committed by itself
+    ///
+    /// - call: calls an outside service, such as a payment or a mail, and records the call
+    ///
+    /// - tick: a scheduled job that must not run twice for one tick
+    ///
+    /// - leader: leads for a long time, and two leaders would contradict each other
+    ///
+    /// - pool: uses a permit of a semaphore
+    ///
+    /// The workloads of `fencepost list workloads` are accepted too
+    #[arg(long, value_name = "KIND")]
+    pub workload: Option<String>,
+    /// An option of the library or a setting of the lock, such as `expiry=false`, `owner-check=false` for a release
+    /// that deletes any key, or Redisson's `leaseTime=2m`. `fencepost explain LOCK` lists them
+    #[arg(long = "set", value_name = "NAME=VALUE")]
+    pub own_values: Vec<OwnValue>,
     #[command(flatten)]
     pub guard: GuardArgs,
     /// Show only where your own lock is worse than this shipped one
@@ -94,6 +122,37 @@ impl CompareArgs {
         }
     }
 
+    fn job(&self, catalogue: &Catalogue) -> Result<Job, Refused> {
+        let all = catalogue.vocabulary().job_workloads();
+        let find = |typed: &String| {
+            let found = all.iter().copied().find(|name| typed.trim().eq_ignore_ascii_case(name));
+            let help = "`fencepost compare --help` lists the kinds of job";
+            found.ok_or_else(|| Refused::no_such("workload", typed, all.iter().copied(), help))
+        };
+        let workload = self.workload.as_ref().map(find).transpose()?;
+        Ok(Job { write_timeout: self.write_timeout, workload, ..self.job.job() })
+    }
+
+    /// The question without the options that only shape its output.
+    fn command(&self, job: &Job) -> String {
+        let times = [
+            ("lease", job.lease),
+            ("work", job.work),
+            ("renew", job.renew),
+            ("latency", job.latency),
+            ("write-timeout", job.write_timeout),
+        ];
+        let mut options =
+            Vec::from_iter(times.into_iter().filter_map(|(name, time)| Some((name, time?.to_string()))));
+        options.extend(job.servers.map(|count| ("servers", count.to_string())));
+        options.extend(job.workload.map(|name| ("workload", name.to_owned())));
+        options.extend(self.own_values.iter().map(|it| ("set", it.to_string())));
+        let quoted = |word: &str| quoted_path(Path::new(word));
+        let names = self.names().into_iter().map(|name| format!(" {}", quoted(name)));
+        let options = options.into_iter().map(|(name, value)| format!(" --{name} {}", quoted(&value)));
+        ["fencepost compare".to_owned()].into_iter().chain(names).chain(options).collect()
+    }
+
     pub fn names(&self) -> Vec<&str> {
         self.locks.iter().chain(&self.lock).map(|name| name.trim()).filter(|name| !name.is_empty()).collect()
     }
@@ -101,10 +160,11 @@ impl CompareArgs {
 
 pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Outcome {
     let (names, own) = (args.names(), Vec::from_iter(catalogue.external_locks()));
-    let job = Job { write_timeout: args.write_timeout, ..args.job.job() };
+    let job = args.job(catalogue)?;
+    let has_numbers = job != Job::default() || !args.own_values.is_empty();
     let wants_page =
         args.format.is_some() || args.html.is_some() || args.out.is_some() || args.junit.is_some();
-    let is_for_job = names.len() > 1 || job != Job::default() || wants_page || args.guard.is_used();
+    let is_for_job = names.len() > 1 || has_numbers || wants_page || args.guard.is_used();
     if args.reference.is_some() && is_for_job {
         let message = "`--with` takes one lock of your own, and neither the numbers of a job nor an output";
         return Err(Refused::bad(message, "name all locks without `--with`").into());
@@ -114,8 +174,8 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     {
         return Ok(show_differences(catalogue, args, supervision)?);
     }
-    let request = match names.iter().map(Path::new).find(|name| is_job(name)) {
-        Some(file) if names.len() == 1 && job == Job::default() => {
+    let mut request = match names.iter().map(Path::new).find(|name| is_job(name)) {
+        Some(file) if names.len() == 1 && !has_numbers => {
             let request =
                 args.guard.open(catalogue, file).and_then(|guard| Request::of_file(catalogue, guard));
             request.inspect_err(|refused| args.annotate(refused, file))?
@@ -129,7 +189,7 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
         }
         None => {
             let usual = [&own[..], &FOUR_LOCKS].concat();
-            let locks = named_variants(
+            let mut locks = named_variants(
                 catalogue,
                 &index(catalogue)?,
                 if names.is_empty() { &usual } else { &names },
@@ -138,10 +198,12 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
                 let help = "`fencepost compare LOCK --out job` writes one to `job/lock.toml`";
                 return Err(Refused::bad("`--against` and `--accept` need a job file", help).into());
             }
+            args.own_values.iter().try_for_each(|it| it.apply(&mut locks, &catalogue.vocabulary()))?;
             let mut request = Request::of_locks(catalogue, &locks, job)?;
             request.are_named = !names.is_empty();
             request
         }
     };
+    request.command = Some(args.command(&job));
     job::compare(catalogue, args, &request, supervision)
 }

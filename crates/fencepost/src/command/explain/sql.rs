@@ -1,15 +1,16 @@
 //! Example SQL for the checks at a resource. Each checks and writes in one atomic statement.
 
+use fencepost_job::Fix;
 use fencepost_model::Gate;
-use fencepost_report::recipe::{DataStore, recipe};
-use fencepost_scenario::Cure;
+use fencepost_report::recipe::{DataStore, RecipeFor};
 
 /// The statements for a check, with comments on their results. Empty if there is no check, or a
 /// flawed one that nobody should copy.
 pub(super) fn of(gate: Gate) -> Vec<&'static str> {
-    let of_cure = Cure::of_gate(gate).and_then(|cure| recipe(cure, "postgres-advisory", DataStore::Postgres));
+    let fix = if gate == Gate::OncePerKey { Some(Fix::TickKey) } else { Fix::of_gate(gate) };
+    let recipe = fix.map(|fix| RecipeFor { fix, lock: "postgres-advisory", inserts: false });
+    let of_cure = recipe.and_then(|it| it.in_store(DataStore::Postgres));
     let others = match gate {
-        Gate::OncePerKey => ONCE_PER_KEY,
         Gate::Token => TOKEN,
         Gate::TokenSeq => TOKEN_SEQ,
         Gate::TokenStrict => TOKEN_STRICT,
@@ -18,20 +19,9 @@ pub(super) fn of(gate: Gate) -> Vec<&'static str> {
     of_cure.into_iter().flat_map(str::lines).chain(others.iter().copied()).collect()
 }
 
-const ONCE_PER_KEY: &[&str] = &[
-    "-- The key names the job, not the attempt. Insert it in the transaction",
-    "-- that does the work.",
-    "CREATE TABLE done (job text PRIMARY KEY, result text NOT NULL);",
-    "INSERT INTO done (job, result) VALUES ($1, $2)",
-    " ON CONFLICT (job) DO NOTHING;",
-    "-- 1 row: the job is yours.",
-    "-- 0 rows: it was done before. Roll back, and read the result.",
-    "-- Outside providers take the same key, such as `Idempotency-Key: $1`.",
-];
-
 const TOKEN: &[&str] = &[
-    "-- With `<`, a second holder that has the same token is refused too.",
-    "-- A statement that is sent twice is applied twice: see token-seq.",
+    "# With `<`, a second holder that has the same token is refused too.",
+    "# A statement that is sent twice is applied twice: see token-seq.",
 ];
 
 const TOKEN_SEQ: &[&str] = &[

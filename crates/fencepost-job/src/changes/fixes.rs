@@ -1,0 +1,164 @@
+//! The changes to a program, or to its lock, that `compare` runs and may recommend.
+
+use super::{changed_lock, switches};
+use crate::kind::JobKind;
+use crate::missing::{is_set_to, span_of};
+use crate::rows::JobRow;
+use crate::scenarios::times::{whole_seconds, work_under};
+use fencepost_model::{Commit, Gate, Span};
+use fencepost_scenario::{Adjustment, Cure, Job, Variant, Vocabulary};
+use serde::{Deserialize, Serialize};
+
+/// A lock that gets an expiry has at least this lease.
+const LEAST_LEASE: Span = Span::from_secs(30);
+
+fencepost_model::named! {
+    /// A change that a user can make. Its word is its label in the table, and its meaning is the advice.
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+    #[serde(rename_all = "kebab-case")]
+    pub enum Fix {
+        /// give the lock an expiry
+        Expiry = "expiry",
+        /// commit before you release the lock
+        CommitFirst = "commit first",
+        /// write in the lock's own transaction
+        InTransaction = "in transaction",
+        /// check its fencing token in reads and writes
+        Fence = "fencing",
+        /// add a version check to the write
+        VersionCheck = "version check",
+        /// add a unique index
+        UniqueIndex = "unique index",
+        /// make all writes in one transaction, with a version check
+        OneTransaction = "one transaction",
+        /// give each step a unique key, so that the next holder can finish the job
+        ResumableSteps = "resumable steps",
+        /// send the job's id as an idempotency key, and check the version when you record the call
+        IdempotencyKey = "idempotency key",
+        /// claim the job with a version check before you call
+        ClaimFirst = "claim first",
+        /// insert a unique key for each tick, in the transaction that does the work
+        TickKey = "key per tick",
+        /// keep the lock for a while after short work
+        HoldAtLeast = "lockAtLeastFor",
+        /// stop leading as soon as the lock reports a loss
+        StopWhenTold = "stop when told",
+        /// make the standby synchronous
+        SyncStandby = "sync standby",
+    }
+}
+
+impl Fix {
+    /// The same change as a cure that a name such as `raft-fenced` can have.
+    pub const fn cure(self) -> Option<Cure> {
+        match self {
+            Fix::InTransaction => Some(Cure::SameTransaction),
+            Fix::Fence => Some(Cure::Fence),
+            Fix::VersionCheck => Some(Cure::VersionCheck),
+            _ => None,
+        }
+    }
+
+    pub fn of_gate(gate: Gate) -> Option<Fix> {
+        let cure = Cure::of_gate(gate)?;
+        Fix::ALL.iter().map(|(fix, ..)| *fix).find(|fix| fix.cure() == Some(cure))
+    }
+
+    /// The fix of its kind that guards this row's data; `None` if it has none.
+    pub(crate) fn guarding(row: &JobRow) -> Option<Fix> {
+        let (lock, workload) = (&row.lock, row.workload());
+        row.kind().facts().fixes.iter().copied().find(|fix| match fix {
+            Fix::UniqueIndex | Fix::TickKey => lock.gate == Gate::OncePerKey,
+            Fix::OneTransaction => lock.commit == Commit::BeforeRelease && lock.gate == Gate::IfVersion,
+            Fix::ResumableSteps => workload == "resumable-steps" && lock.gate == Gate::OncePerKey,
+            Fix::IdempotencyKey => {
+                workload != "claim-first"
+                    && lock.provider == Some(Gate::OncePerKey)
+                    && lock.gate != Gate::None
+            }
+            Fix::ClaimFirst => workload == "claim-first" && lock.gate == Gate::IfVersion,
+            _ => fix.cure().is_some_and(|cure| cure.gate() == lock.gate),
+        })
+    }
+
+    /// The row with this change too; `None` if it cannot have it, or has it already.
+    pub(crate) fn applied_to(self, row: &JobRow, vocabulary: &Vocabulary) -> Option<JobRow> {
+        let name = match self.cure() {
+            Some(cure) => format!("{}{}", Cure::split(&row.lock.name).0, cure.suffix()),
+            None => format!("{}-{}", row.lock.name, self.word().to_lowercase().replace(' ', "-")),
+        };
+        Some(JobRow {
+            lock: Variant { name, ..self.changed_lock(row, vocabulary)? },
+            job: self.changed_job(row),
+            cure_of: Some(row.cure_of.clone().unwrap_or_else(|| row.lock.name.clone())),
+            fixes: [&row.fixes[..], &[self]].concat(),
+        })
+    }
+
+    fn changed_job(self, row: &JobRow) -> Job {
+        match self {
+            Fix::ResumableSteps => Job { workload: Some("resumable-steps"), ..row.job },
+            Fix::ClaimFirst => Job { workload: Some("claim-first"), ..row.job },
+            Fix::OneTransaction => Job { workload: Some("steps"), ..row.job },
+            Fix::IdempotencyKey if row.workload() == "claim-first" => {
+                Job { workload: Some("call"), ..row.job }
+            }
+            // The usual work is a share of the lease, and must not follow the new one.
+            Fix::Expiry => Job { work: Some(work_under(&row.job, &row.lock)), ..row.job },
+            _ => row.job,
+        }
+    }
+
+    fn changed_lock(self, row: &JobRow, vocabulary: &Vocabulary) -> Option<Variant> {
+        let lock = &row.lock;
+        let with = |gate, commit| Some(Variant { gate, commit, ..lock.clone() });
+        match self {
+            Fix::InTransaction | Fix::Fence | Fix::VersionCheck => self.cure()?.applied_to(lock, vocabulary),
+            Fix::UniqueIndex | Fix::TickKey => with(Gate::OncePerKey, lock.commit),
+            Fix::OneTransaction => with(Gate::IfVersion, Commit::BeforeRelease),
+            Fix::ResumableSteps => with(Gate::OncePerKey, Commit::AtOnce),
+            Fix::ClaimFirst => with(Gate::IfVersion, Commit::AtOnce),
+            Fix::IdempotencyKey => {
+                Some(Variant { provider: Some(Gate::OncePerKey), gate: Gate::IfVersion, ..lock.clone() })
+            }
+            Fix::CommitFirst => {
+                with(lock.gate, Commit::BeforeRelease).filter(|_| lock.commit == Commit::AfterRelease)
+            }
+            Fix::Expiry => with_expiry(row, vocabulary),
+            Fix::HoldAtLeast => with_least_hold(lock, vocabulary),
+            Fix::StopWhenTold => with_loss_notice(lock, vocabulary).filter(|_| row.kind() == JobKind::Leader),
+            Fix::SyncStandby => {
+                let can_lose_data = row.keeps_data_with_lock() && is_set_to(lock, "replication", "async");
+                can_lose_data.then(|| lock.with_option("replication", "sync".into(), vocabulary))?
+            }
+        }
+    }
+}
+
+/// A lock that ends with its session has a bound on its outages, and needs no expiry.
+fn with_expiry(row: &JobRow, vocabulary: &Vocabulary) -> Option<Variant> {
+    let lock = &row.lock;
+    if lock.lease().is_some() || (lock.descriptor.bounds)(&lock.settings).is_some() {
+        return None;
+    }
+    let lease =
+        Adjustment::Lease(whole_seconds(work_under(&row.job, lock).saturating_mul(2)).max(LEAST_LEASE));
+    let has_switch = lock.options().iter().any(|(spec, _)| spec.name == "expiry");
+    let expiring =
+        if has_switch { lock.with_option("expiry", true.into(), vocabulary)? } else { lock.clone() };
+    expiring.adjusted(lease, vocabulary)
+}
+
+/// Keeps the lock for half of its lease.
+fn with_least_hold(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
+    let half = Span(lock.lease()?.0 / 2);
+    span_of(lock, "min-hold").filter(|least| *least == Span::ZERO)?;
+    let options = lock.options().into_iter().filter(|(spec, _)| spec.kind.check(&half.into()).is_ok());
+    let mut changed = options.filter_map(|(spec, _)| lock.with_option(spec.name, half.into(), vocabulary));
+    changed.find(|it| span_of(it, "min-hold") == Some(half))
+}
+
+fn with_loss_notice(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
+    let mut changed = switches(lock).into_iter().filter_map(|it| changed_lock(lock, &[it], vocabulary));
+    changed.find(|it| it.features().loss_notice && !lock.features().loss_notice && it.lease() == lock.lease())
+}

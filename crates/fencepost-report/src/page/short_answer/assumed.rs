@@ -1,0 +1,74 @@
+//! Says what the answer has assumed about the job and its clients.
+
+use crate::formatting::{as_set, decimal, distinct, either, list};
+use fencepost_explore::grid::GridTable;
+use fencepost_job::{JobAnswer, JobKind, JobScenario, LARGEST_DRIFT};
+
+/// The names are those of shipped scenarios, each of which has the cure beside the mistake.
+pub(super) const MISTAKES: &str = "No lock survives reading before the lock or from an old snapshot (`read-before-lock`), \
+    committing after the release (`unlock-before-commit`), a writer without the lock (`writer-without-lock`), or a \
+    holder that never releases (`leaked-lock`). `fencepost run NAME` shows each with its cure. `fencepost try` tests \
+    your real code.";
+
+pub(super) fn question(kind: JobKind) -> String {
+    format!("Which faults can {}?", kind.facts().harm)
+}
+
+/// The kind of job, and the others if the user has named none.
+pub(super) fn job(job: &JobAnswer) -> String {
+    let others = JobKind::ALL.iter().filter(|(kind, ..)| ![job.kind, JobKind::Pool].contains(kind));
+    let sentence = format!("The job {}.", job.kind.meaning());
+    match &job.workload {
+        None if job.kind == JobKind::Row => {
+            format!(
+                "{sentence} If yours does not, add `--workload` {}.",
+                either(others.map(|(_, word, _)| word))
+            )
+        }
+        Some(name) if job.kind == JobKind::Row && !["row", "register"].contains(&&**name) => {
+            format!("The job is the workload `{name}`. Only lost updates count as harm.")
+        }
+        _ => sentence,
+    }
+}
+
+/// Further parts of the sentence about the settings, each after its topic.
+pub(super) fn facts(table: &GridTable, job: &JobAnswer) -> Vec<(&'static str, String)> {
+    let has_drift = table.columns.iter().any(|column| column.scenario.id == JobScenario::ClocksDrift.word());
+    let drift = has_drift.then(|| format!("drift up to {} %", decimal(LARGEST_DRIFT, 4)));
+    let check = if job.obeys_deadline { "a holder checks its lease" } else { "no holder checks its lease" };
+    let facts = [("drift", drift), ("acquires", time_outs(job)), ("holders", Some(check.to_owned()))];
+    facts.into_iter().filter_map(|(topic, fact)| Some((topic, fact?))).collect()
+}
+
+/// The most common time-out, and the others in brackets.
+fn time_outs(job: &JobAnswer) -> Option<String> {
+    let all = Vec::from_iter(job.named().filter_map(|row| Some((&row.name, row.request_timeout?))));
+    let mut times = distinct(all.iter().map(|(_, time)| *time));
+    times.sort_by_key(|time| (all.iter().filter(|(_, other)| other != time).count(), *time));
+    let exception =
+        |time| format!("{}: {}", list(all.iter().filter(|it| it.1 == time).map(|it| it.0)), as_set(time));
+    let (usual, others) = times.split_first()?;
+    let others = Vec::from_iter(others.iter().copied().map(exception)).join("; ");
+    let others = if others.is_empty() { others } else { format!(" ({others})") };
+    Some(format!("acquires time out after {}{others}", as_set(*usual)))
+}
+
+/// Says whether faults have reached the store of the data; `None` if the job has no data.
+pub(super) fn data(job: &JobAnswer) -> Option<String> {
+    let with_lock =
+        distinct(job.rows.iter().filter(|row| row.keeps_data_with_lock).map(|row| row.lock_name()));
+    let sentence = match with_lock.is_empty() {
+        true => "The data is in a separate store, which never loses a write.".to_owned(),
+        false => format!(
+            "With {}, a failover or restore strikes the data too, unless you set `data=elsewhere`.",
+            list(with_lock)
+        ),
+    };
+    job.kind.has_data().then_some(sentence)
+}
+
+/// The warnings of each named preset.
+pub(super) fn warnings(job: &JobAnswer) -> Vec<(String, String)> {
+    job.named().flat_map(|row| super::limits::labelled(&row.name, row.warnings.clone())).collect()
+}

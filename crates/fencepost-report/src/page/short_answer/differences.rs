@@ -1,0 +1,176 @@
+//! Says why the locks of a table differ, and what is the same for all of them.
+
+use super::lock_table::{FaultRow, LockTable, weakest};
+use crate::assumption_cure::fault_and_cure;
+use crate::formatting::{distinct, either, list};
+use crate::grid::margin::plain;
+use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
+use fencepost_job::{FamilyMargin, Fix, JobAnswer, JobScenario, RowAnswer, ServerLoss, Tokens, Tolerated};
+use fencepost_model::{Assumption, Span};
+use fencepost_sweep::SCENARIO_FOLDER;
+use fencepost_sweep::store::StoredMargin;
+
+/// A shorter time without a grant is within the usual pauses between two attempts.
+const NOTABLE_DOWNTIME: Span = Span::from_millis(500);
+
+pub(super) struct Difference {
+    /// The locks, and the cause.
+    pub text: String,
+    /// The run that shows it, as a path in the folder of the stored run.
+    pub run: String,
+}
+
+/// A weakness of one lock: its name, the cause, and the run.
+type Weakness<'a> = (&'a str, String, String);
+
+impl LockTable<'_> {
+    pub fn differences(&self, table: &GridTable) -> Vec<Difference> {
+        let mut rows = Vec::from_iter(
+            self.faults.iter().filter(|row| !self.is_equal(row)).map(|row| self.of_fault(row)),
+        );
+        rows.push(self.locks.iter().filter_map(|lock| of_tokens(lock)).collect());
+        rows.push(self.locks.iter().filter_map(|lock| of_server_loss(lock)).collect());
+        rows.push(self.of_dead_holders(table));
+        rows.iter().flat_map(|weaknesses| by_cause(weaknesses)).collect()
+    }
+
+    /// Sentences about that which no choice among these locks changes.
+    pub fn shared(&self, job: &JobAnswer) -> Vec<String> {
+        let mut all = Vec::new();
+        let is_harmed = |lock: &&RowAnswer| margin_in(weakest(lock, &[FaultFamily::Pause])).is_some();
+        let mut survived =
+            Vec::from_iter(self.locks.iter().all(is_harmed).then(|| "a long pause".to_owned()));
+        survived.extend(self.late_write().map(|cut| format!("a write that arrives late ({cut})")));
+        if job.kind.has_data() && !survived.is_empty() {
+            all.push(format!(
+                "None of these locks stops {}. Only a check at the data does.",
+                either(survived)
+            ));
+        }
+        let is_versioned =
+            |row: &&RowAnswer| row.guarded_by == Some(Fix::VersionCheck) && row.limits.is_safe();
+        let versioned = distinct(job.rows.iter().filter(is_versioned).map(RowAnswer::lock_name));
+        if !versioned.is_empty() {
+            let locks = either(versioned);
+            all.push(format!(
+                "With {locks}, a version check protects one row. It does so without any lock, too."
+            ));
+        }
+        all
+    }
+
+    /// The smallest cut that delays a write too long; `None` unless each lock has one.
+    fn late_write(&self) -> Option<String> {
+        let of_lock = |lock: &&RowAnswer| match &lock
+            .limits
+            .of_data()
+            .find(|it| it.faults == FaultFamily::LateWrite)?
+            .tolerated
+        {
+            Tolerated::Margin(margin) => Some(margin.clone()),
+            _ => None,
+        };
+        let all: Vec<StoredMargin> = self.locks.iter().map(of_lock).collect::<Option<_>>()?;
+        plain(all.iter().min_by_key(|margin| margin.rank())?)
+    }
+
+    /// Whether all locks are safe, or all fail from about one size and for one cause.
+    fn is_equal(&self, (_, families): &FaultRow) -> bool {
+        let margins = Vec::from_iter(self.locks.iter().map(|lock| margin_in(weakest(lock, families))));
+        let Some(first) = margins[0] else { return margins.iter().all(Option::is_none) };
+        let size = |margin: &StoredMargin| margin.safe.unwrap_or(0);
+        let is_alike = |it: &StoredMargin| {
+            cause(it) == cause(first) && size(it).abs_diff(size(first)) <= size(first) / 10
+        };
+        margins.iter().all(|margin| margin.is_some_and(is_alike))
+    }
+
+    fn of_fault(&self, (_, families): &FaultRow) -> Vec<Weakness<'_>> {
+        let of_lock = |lock: &&RowAnswer| {
+            let found = weakest(lock, families)?;
+            Some((cause(margin_in(Some(found))?).to_owned(), in_folder(&found.case)))
+        };
+        let all = self.locks.iter().filter_map(|lock| Some((&*lock.name, of_lock(lock)?)));
+        all.map(|(name, (cause, run))| (name, cause, run)).collect()
+    }
+
+    /// The locks that a dead holder keeps for over twice as long as another.
+    fn of_dead_holders(&self, table: &GridTable) -> Vec<Weakness<'_>> {
+        let outage = |lock: &RowAnswer| lock.facts.as_ref()?.dead_holder;
+        let Some(Outage::Lasts(least)) = self.locks.iter().filter_map(|lock| outage(lock)).min() else {
+            return Vec::new();
+        };
+        let id = JobScenario::HolderDies.word();
+        let of_lock = |lock: &RowAnswer| {
+            let grid = table.locks.iter().find(|it| it.head.variant == lock.name)?;
+            let (_, cell) =
+                table.columns.iter().zip(&grid.cells).find(|(column, _)| column.scenario.id == id)?;
+            let (_, seed) = cell.as_ref()?.longest_outage?;
+            let cause = match (outage(lock)?, grid.lease()) {
+                (Outage::Endless, _) => "a dead holder's lock never expires",
+                (_, None) => "the server notices a dead holder late",
+                (_, Some(_)) => "a dead holder keeps its long lease",
+            };
+            Some((cause.to_owned(), format!("{SCENARIO_FOLDER}/{id}.toml/{}@{seed}", lock.name)))
+        };
+        let slow = self.locks.iter().filter(|lock| outage(lock) > Some(Outage::Lasts(least + least)));
+        slow.filter_map(|lock| of_lock(lock).map(|(cause, run)| (&*lock.name, cause, run))).collect()
+    }
+}
+
+fn margin_in(found: Option<&FamilyMargin>) -> Option<&StoredMargin> {
+    if let Tolerated::Margin(margin) = &found?.tolerated { Some(margin) } else { None }
+}
+
+fn of_tokens(lock: &RowAnswer) -> Option<Weakness<'_>> {
+    let Tokens::Fail(found) = &lock.facts.as_ref()?.tokens else { return None };
+    let cause = match Harm::of_case(&found.case) {
+        Some(Harm::Fencing) => "its tokens go back",
+        _ => "the data is damaged in spite of fencing",
+    };
+    Some((&lock.name, cause.to_owned(), in_folder(&found.case)))
+}
+
+fn of_server_loss(lock: &RowAnswer) -> Option<Weakness<'_>> {
+    let facts = lock.facts.as_ref()?;
+    let loss = facts.server_loss.as_ref()?;
+    let cause = match loss.downtime {
+        None if facts.servers == 1 => "it has no other server",
+        None => "no other server takes over",
+        Some(length) if length > NOTABLE_DOWNTIME => "another server has to take over first",
+        Some(_) => return None,
+    };
+    Some((&lock.name, cause.to_owned(), format!("{}@{}", ServerLoss::file(&lock.name), loss.seed)))
+}
+
+/// One line for each cause, with the run of its first lock.
+fn by_cause(weaknesses: &[Weakness<'_>]) -> Vec<Difference> {
+    let of_cause = |cause: &String| {
+        let same = Vec::from_iter(weaknesses.iter().filter(|(_, other, _)| other == cause));
+        Difference { text: format!("{}: {cause}", list(same.iter().map(|it| it.0))), run: same[0].2.clone() }
+    };
+    distinct(weaknesses.iter().map(|(_, cause, _)| cause)).into_iter().map(of_cause).collect()
+}
+
+/// The first assumption that the failing run exceeds, as the cause of two holders.
+fn cause(margin: &StoredMargin) -> &'static str {
+    use Assumption::*;
+    match margin.exceeded.first() {
+        None => "it does not exclude a second holder",
+        Some(DurableNodes) => "a restart forgets the lock",
+        Some(SynchronousReplication) => "a replica takes over without the lock",
+        Some(NoWallStep) => "expiry follows a wall clock",
+        Some(BoundedSkew | ClientClocksAgree) => "expiry compares two clocks",
+        Some(BoundedDrift) => "a fast clock ends the lease early",
+        Some(SessionSurvives) => "the holder outlasts its connection",
+        Some(RenewalsGetThrough) => "renewals fail, and the work goes on",
+        Some(BoundedPause | OwnerObeysDeadline | WorkWithinLease) => "the work outlasts the lease",
+        Some(other) => fault_and_cure(*other).0,
+    }
+}
+
+/// A case without the folder of its stored run.
+fn in_folder(case: &str) -> String {
+    let start = case.rfind(&format!("{SCENARIO_FOLDER}/job-"));
+    case[start.unwrap_or(0)..].to_owned()
+}

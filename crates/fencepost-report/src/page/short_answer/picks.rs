@@ -1,0 +1,104 @@
+//! Words the choice among several locks, for each of the two reasons to take one.
+
+use super::Verdict;
+use super::choice::{endless_outage, why_none};
+use crate::formatting::{distinct, either, list};
+use fencepost_explore::grid::GridTable;
+use fencepost_job::{Choice, Fix, JobAnswer, Pick, Picks, RowAnswer, Rule, is_for_production};
+
+impl Verdict {
+    pub(super) fn of_picks(table: &GridTable, job: &JobAnswer, picks: &Picks) -> Verdict {
+        let rows = |pick: &Pick| Vec::from_iter(pick.rows.iter().map(|index| &job.rows[*index]));
+        let (work, data) = (rows(&picks.double_work), rows(&picks.correct_data));
+        let (mut advice, mut sentences) = (Vec::new(), Vec::new());
+        if !work.is_empty() {
+            advice.push(format!("{} to avoid double work", with_fixes(&work)));
+            sentences.push(format!("Double work: {}.", reasons(job, &picks.double_work, "is fit")));
+            sentences.extend(survivors(job, &work));
+        }
+        if !data.is_empty() {
+            advice.push(format!("{} to keep data correct", with_fixes(&data)));
+            sentences
+                .push(format!("Data: {}.", reasons(job, &picks.correct_data, "protected it in every run")));
+        } else if job.kind.has_data() || work.is_empty() {
+            sentences.push(why_none(table, job));
+        }
+        let picked = Vec::from_iter(picks.double_work.rows.iter().chain(&picks.correct_data.rows).copied());
+        let models = picked.iter().filter(|index| !is_for_production(&table.locks[**index].head.lock));
+        let models = distinct(models.map(|index| job.rows[*index].lock_name()));
+        sentences.extend((!models.is_empty()).then(|| format!("No product implements {}.", either(models))));
+        sentences.extend(distinct(picked.iter().filter_map(|index| endless_outage(&job.rows[*index]))));
+        Verdict {
+            headline: match advice.is_empty() {
+                true => "No recommendation".to_owned(),
+                false => format!("Take {}", advice.join(", and ")),
+            },
+            reason: sentences.join(" "),
+            recommended: match job.choice {
+                Some(Choice::Take(index)) => Some(job.rows[index].name.clone()),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// For example `quorum or raft with fencing`.
+fn with_fixes(rows: &[&RowAnswer]) -> String {
+    let group = |fixes: &Vec<Fix>| {
+        let locks = either(rows.iter().filter(|row| row.fixes == *fixes).map(|row| row.lock_name()));
+        if fixes.is_empty() {
+            locks
+        } else {
+            format!("{locks} with {}", list(fixes.iter().map(|fix| noun(*fix))))
+        }
+    };
+    either(distinct(rows.iter().map(|row| &row.fixes)).into_iter().map(group))
+}
+
+fn noun(fix: Fix) -> &'static str {
+    match fix {
+        Fix::Expiry => "an expiry",
+        Fix::InTransaction => "its own transaction",
+        Fix::VersionCheck => "a version check",
+        Fix::SyncStandby => "a synchronous standby",
+        other => other.word(),
+    }
+}
+
+/// `all_have` is that which made the rows fit.
+fn reasons(job: &JobAnswer, pick: &Pick, all_have: &str) -> String {
+    let names = list(pick.rows.iter().map(|index| job.rows[*index].lock_name()));
+    let is_for_data = job.picks.as_ref().is_some_and(|picks| std::ptr::eq(&picks.correct_data, pick));
+    let mut reasons = Vec::from_iter((is_for_data || pick.reasons.is_empty()).then_some(all_have));
+    reasons.extend(pick.reasons.iter().map(|rule| virtue(*rule)));
+    match pick.rows.len() {
+        1 => format!("{names} {}", list(reasons)),
+        _ => format!("{names} tie; each {}", list(reasons)),
+    }
+}
+
+/// That which a row has if it wins by this rule.
+pub(super) const fn virtue(rule: Rule) -> &'static str {
+    match rule {
+        Rule::NoEndlessOutage => "has no endless outage",
+        Rule::NoFlaw => "has no bug or stall",
+        Rule::PreferredFix => "relies on the lock's own means",
+        Rule::NoChange => "needs the fewest changes",
+        Rule::FewestServers => "needs the fewest servers",
+        Rule::ShortestOutage => "has the shortest outage",
+        Rule::FewestWeaknesses => "survives the most kinds of fault",
+        Rule::FewestMessages => "needs the fewest messages",
+    }
+}
+
+/// Names the locks that outlast the loss of a server, if the picked ones do not.
+fn survivors(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
+    let survives = |row: &&RowAnswer| {
+        job.facts_of(row)
+            .and_then(|facts| facts.server_loss.as_ref())
+            .is_some_and(|loss| loss.downtime.is_some())
+    };
+    let others = Vec::from_iter(job.named().filter(survives).map(|row| &row.name));
+    (!others.is_empty() && !picked.iter().any(survives))
+        .then(|| format!("To go on without one server, take {}.", either(others)))
+}
