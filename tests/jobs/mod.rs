@@ -1,12 +1,15 @@
 //! Tests the way from a named lock to its fix, and to its guard in CI.
 
 mod agreement;
+mod comparison;
 mod config;
 mod cures;
 mod drawn_pairs;
 mod guard;
+mod kinds;
 mod one_job;
 mod overrides;
+mod sql_data;
 mod suites;
 mod wording;
 mod workflow;

@@ -15,8 +15,13 @@ pub fn job(lease: &str, work: &str) -> Job {
 }
 
 pub fn row(lock: &str, job: Job) -> JobRow {
+    rows(lock, job).remove(0)
+}
+
+/// The named lock, and then its fixes.
+pub fn rows(lock: &str, job: Job) -> Vec<JobRow> {
     let locks = named_variants(&CATALOGUE, &INDEX, &[lock]).unwrap();
-    Request::of_locks(&CATALOGUE, &locks, job).unwrap().rows.remove(0)
+    Request::of_locks(&CATALOGUE, &locks, job).unwrap().rows
 }
 
 pub fn what_if(stop: &StopFlag) -> WhatIf<'_> {

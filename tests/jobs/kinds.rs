@@ -1,0 +1,195 @@
+//! The kinds of job: their margins against arithmetic, their fixes, and their guards.
+
+use super::{edit, event};
+use crate::support::job::{job, margin, rows, safe_seconds, what_if};
+use crate::support::{CATALOGUE, TempProject};
+use fencepost::StopFlag;
+use fencepost_job::JobScenario::{self, ClientsSkewed, HolderCutOff, HolderDies, HolderPauses};
+use fencepost_job::{Fix, JobKind, JobRow, MistakeResult, Tolerated};
+use fencepost_model::Span;
+use fencepost_scenario::{Job, Mistake};
+use fencepost_sweep::Harm;
+
+/// The lease is 6 s, and the work takes 150 ms to 1 s. The named lock comes first.
+fn with_fixes(lock: &str, workload: &'static str) -> Vec<JobRow> {
+    rows(lock, Job { workload: Some(workload), ..job("6s", "1s") })
+}
+
+fn fixed(rows: &[JobRow], fix: Fix) -> &JobRow {
+    rows.iter().find(|row| row.fixes == [fix]).unwrap_or_else(|| panic!("{fix:?} is not among {rows:?}"))
+}
+
+fn tolerated(row: &JobRow, scenario: JobScenario, harm: Harm) -> Tolerated {
+    what_if(&StopFlag::new()).tolerated(row, scenario, harm)
+}
+
+fn safe_size(result: Tolerated) -> Option<f64> {
+    let Tolerated::Margin(margin) = result else { panic!("there is no margin: {result:?}") };
+    margin.safe.map(|_| safe_seconds(&margin))
+}
+
+/// A few slow messages and the two digits of a margin take up to 300 ms.
+#[track_caller]
+fn assert_just_below(found: Option<f64>, expected: f64) {
+    assert!(
+        found.is_some_and(|it| (expected - 0.3..=expected + 0.05).contains(&it)),
+        "{found:?}, not {expected}"
+    );
+}
+
+#[test]
+fn repeatable_work_is_doubled_by_a_pause_of_the_lease_minus_the_work() {
+    let all = with_fixes("redis", "repeatable");
+    assert_eq!(all.len(), 1, "it needs no fix");
+    assert_just_below(safe_size(tolerated(&all[0], HolderPauses, Harm::Exclusion)), 5.0);
+}
+
+#[test]
+fn only_a_unique_index_stops_a_second_insert() {
+    let all = with_fixes("redis", "create");
+    assert_just_below(safe_size(tolerated(&all[0], HolderPauses, Harm::Data)), 5.0);
+    assert_eq!(tolerated(fixed(&all, Fix::UniqueIndex), HolderPauses, Harm::Data), Tolerated::All);
+    TempProject::new().run("compare redis-versioned --workload create").expect(254, &["second insert"]);
+}
+
+#[test]
+fn any_crash_leaves_several_writes_half_done() {
+    let all = with_fixes("redis", "steps");
+    let found = margin(&all[0], HolderDies);
+    assert_eq!((found.safe, &*found.property), (None, "complete"));
+    assert_just_below(Some(safe_seconds(&margin(&all[0], HolderCutOff))), 1.0);
+    for fix in [Fix::OneTransaction, Fix::ResumableSteps] {
+        for scenario in [HolderDies, HolderPauses] {
+            assert_eq!(
+                tolerated(fixed(&all, fix), scenario, Harm::Data),
+                Tolerated::All,
+                "{fix:?} {scenario:?}"
+            );
+        }
+    }
+}
+
+#[test]
+fn a_call_is_repeated_without_a_key_and_can_be_lost_after_a_claim() {
+    let all = with_fixes("redis", "call");
+    assert_eq!(margin(&all[0], HolderDies).safe, None);
+    let versioned = &with_fixes("redis-versioned", "call")[0];
+    assert_eq!(margin(versioned, HolderDies).safe, None, "the fix for one row does not help");
+    for fix in [Fix::IdempotencyKey, Fix::ClaimFirst] {
+        for scenario in [HolderDies, HolderPauses] {
+            assert_eq!(
+                tolerated(fixed(&all, fix), scenario, Harm::Data),
+                Tolerated::All,
+                "{fix:?} {scenario:?}"
+            );
+        }
+    }
+    assert_eq!(safe_size(tolerated(fixed(&all, Fix::ClaimFirst), HolderDies, Harm::Skipped)), None);
+    assert_eq!(tolerated(fixed(&all, Fix::ClaimFirst), JobScenario::Work, Harm::Skipped), Tolerated::All);
+}
+
+#[test]
+fn a_tick_runs_twice_if_clocks_differ_by_more_than_the_lock_is_held() {
+    let all = with_fixes("shedlock", "scheduler");
+    let skew = |row| safe_size(tolerated(row, ClientsSkewed, Harm::Data));
+    assert!(skew(&all[0]).is_none_or(|it| it <= 0.16), "the shortest work is 150 ms");
+    assert_just_below(skew(fixed(&all, Fix::HoldAtLeast)), 3.0);
+    let keyed = fixed(&all, Fix::TickKey);
+    assert_eq!(tolerated(keyed, ClientsSkewed, Harm::Data), Tolerated::All);
+    assert_eq!(safe_size(tolerated(keyed, HolderDies, Harm::Skipped)), None);
+}
+
+#[test]
+fn a_leader_survives_a_pause_of_the_lease_minus_one_renewal() {
+    let leading = Job { workload: Some("leader"), renew: Some(Span::from_secs(2)), ..job("6s", "18s") };
+    let all = rows("coordinator", leading);
+    assert_just_below(safe_size(tolerated(&all[0], HolderPauses, Harm::Exclusion)), 4.0);
+    assert_eq!(tolerated(fixed(&all, Fix::Fence), HolderPauses, Harm::Data), Tolerated::All);
+}
+
+#[test]
+fn every_workload_has_a_kind_and_a_kind_that_cannot_apply_is_refused() {
+    let kind = |workload| with_fixes("redis", workload)[0].kind();
+    assert_eq!(
+        ["transfer", "scheduler", "cache-refill", "counter"].map(kind),
+        [JobKind::Steps, JobKind::Tick, JobKind::Repeatable, JobKind::Row]
+    );
+    let semaphore =
+        CATALOGUE.vocabulary().systems.iter().map(|it| it.name).find(|it| it.ends_with("semaphore")).unwrap();
+    assert_eq!(rows(semaphore, Job::default())[0].kind(), JobKind::Pool);
+    for (args, message) in [
+        ("redis --workload pool", "not a semaphore"),
+        (&format!("{semaphore} --workload call"), "admits several holders"),
+        (&format!("{semaphore} redis"), "cannot do the same job"),
+        ("redis --workload leader", "add `--renew`"),
+        ("redis --workload repeatible", "did you mean `repeatable`?"),
+        ("redis --set expiri=false", "did you mean `expiry`?"),
+        ("redis --set expiry=never", "`true` or `false`"),
+        ("redsson", "did you mean `redisson`?"),
+        ("MongoDB", "the nearest is `sql-lease`"),
+        ("laravel", "--set expiry=false"),
+    ] {
+        TempProject::new().run(&format!("compare {args}")).expect(254, &[message]);
+    }
+}
+
+#[test]
+fn each_mistake_does_harm_without_a_fault_and_its_cure_does_none() {
+    let stop = StopFlag::new();
+    let run = |lock: &str, mistake| {
+        MistakeResult::of(what_if(&stop), &rows(lock, job("6s", "1s"))[0], mistake).unwrap()
+    };
+    for (mistake, ..) in Mistake::ALL {
+        let result = run("redisson", *mistake);
+        assert!(result.is_confirmed(), "{result:?}");
+    }
+    assert!(run("redis", Mistake::NeverReleases).harmed.is_empty(), "a lease that is not renewed runs out");
+    assert!(run("redis-versioned", Mistake::ReadBeforeLock).harmed.is_empty());
+}
+
+#[test]
+#[ignore = "needs the gate"]
+fn a_stated_mistake_or_an_endless_outage_comes_before_other_advice() {
+    for (keys, headline) in [
+        ("mistake = 'read-before-lock'", "Read the data afresh"),
+        ("commit = 'after-release'", "Commit before you release"),
+        ("settings.expiry = false", "Keep redis, give the lock an expiry, and add a version check"),
+        ("settings.expiry = false\nworkload = 'repeatable'", "Keep redis, and give the lock an expiry"),
+        ("workload = 'repeatable'", "Keep redis as it is"),
+    ] {
+        let project = TempProject::new();
+        project.write("lock.toml", format!("lock = 'redis'\n{keys}\njob.work = '1s'"));
+        let output = project.run("compare lock.toml --format json");
+        output.expect(0, &[]);
+        let answer = event(&output, "answer");
+        assert!(answer["headline"].as_str().unwrap().starts_with(headline), "{keys}: {}", answer["headline"]);
+    }
+    let project = TempProject::new();
+    project.write(
+        "lock.toml",
+        "lock = 'redis'\nmistake = 'never-releases'\njob = { lease = '2s', work = '1s' }",
+    );
+    project.run("compare lock.toml --accept").expect(2, &["hold only without the mistake"]);
+}
+
+#[test]
+#[ignore = "needs the gate"]
+fn the_guard_of_each_kind_fails_when_its_fix_is_removed() {
+    let times = "job = { lease = '3s', work = '500ms' }";
+    for (keys, fix, without_it) in [
+        ("workload = 'repeatable'\njob.work = '500ms'", "settings.expiry = true", "settings.expiry = false"),
+        (&format!("workload = 'create'\n{times}"), "gate = 'once-per-key'", ""),
+        (&format!("workload = 'steps'\ngate = 'if-version'\n{times}"), "commit = 'before-release'", ""),
+        (&format!("gate = 'once-per-key'\n{times}"), "workload = 'resumable-steps'", "workload = 'steps'"),
+        (&format!("workload = 'call'\ngate = 'if-version'\n{times}"), "provider = 'once-per-key'", ""),
+        (&format!("gate = 'if-version'\n{times}"), "workload = 'claim-first'", "workload = 'call'"),
+        (&format!("workload = 'tick'\n{times}"), "gate = 'once-per-key'", ""),
+        ("workload = 'leader'\njob = { lease = '3s', renew = '1s' }", "gate = 'if-version'", ""),
+    ] {
+        let project = TempProject::new();
+        project.write("lock.toml", format!("lock = 'redis'\n{fix}\n{keys}\n"));
+        project.run("compare lock.toml --accept").expect(0, &["Passed"]);
+        edit(&project, "lock.toml", fix, without_it);
+        project.run("compare lock.toml").expect(1, &["Failed"]);
+    }
+}
