@@ -150,10 +150,7 @@ impl Request {
     /// Faults may do any harm outside the claims, but the work alone may not.
     pub fn selection(&self, catalogue: &Catalogue, folder: &Path) -> Result<Selection, Refused> {
         let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
-        let has_data = self.rows[0].kind().has_data();
-        for (kind, id, _) in
-            JobScenario::ALL.iter().filter(|it| has_data || it.0 != JobScenario::HolderCutOff)
-        {
+        for (kind, id, _) in JobScenario::ALL.iter().filter(|(it, ..)| it.matters_to(self.rows[0].kind())) {
             let called = folder.join(format!("{id}.toml")).display().to_string();
             let scenario = parse(id, &called, &kind.text(&self.rows, &vocabulary), &vocabulary)?;
             let lacks_target =

@@ -66,10 +66,20 @@ impl JobRow {
         UseCase::of(self.workload())
     }
 
-    /// Whether an operation that loses the commits of the lock's database loses the job's data too.
+    fn has_data_in_its_database(&self) -> bool {
+        self.kind().has_data()
+            && ["unstated", "here"].iter().any(|place| is_set_to(&self.lock, "data", *place))
+    }
+
+    /// Whether a run that loses commits of the lock's database loses the job's data too. Only a separate store can
+    /// simulate a job's own transactions.
     pub(crate) fn keeps_data_with_lock(&self) -> bool {
-        let is_possible = self.kind().has_data() && self.lock.commit.is_at_once();
-        is_possible && ["unstated", "here"].iter().any(|place| is_set_to(&self.lock, "data", *place))
+        self.has_data_in_its_database() && self.lock.commit.is_at_once()
+    }
+
+    /// Whether a real failover can lose the job's data, be that simulated or not.
+    pub(crate) fn can_lose_data_in_failover(&self) -> bool {
+        self.has_data_in_its_database() && is_set_to(&self.lock, "replication", "async")
     }
 
     /// The lock as the job runs it: with a provider to call, a client that uses no slow grant, and the data in the

@@ -224,7 +224,7 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
     /// Acquires a second lock while this guard is held. To downgrade or upgrade a read-write lock, pass the
     /// same lock with the other mode.
     pub async fn acquire_also(&self, lock: LockId, mode: Mode) -> Result<Guard<'a, E>, AcquireError> {
-        self.owner.acquire_beside(lock, mode, Some(self.proof.clone())).await
+        self.owner.acquire_beside(lock, mode, Some(self.proof.clone()), self.owner.plan.patience).await
     }
 
     /// Undoes one [`Guard::enter`].

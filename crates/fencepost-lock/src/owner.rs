@@ -78,7 +78,7 @@ impl<E: ObservedEnv> Owner<E> {
         lock: LockId,
         mode: Mode,
     ) -> impl Future<Output = Result<Guard<'_, E>, AcquireError>> {
-        self.acquire_beside(lock, mode, None)
+        self.acquire_beside(lock, mode, None, self.plan.patience)
     }
 
     /// Like [`Owner::acquire`], but for nested acquires and upgrades. `held` identifies the lock that the
@@ -88,12 +88,13 @@ impl<E: ObservedEnv> Owner<E> {
         lock: LockId,
         mode: Mode,
         held: Option<AnyProof>,
+        patience: Span,
     ) -> Result<Guard<'_, E>, AcquireError> {
         let tag = self.env.begin(self.id, Call::Acquire, lock, None);
         let ask = AcquireRequest {
             name: self.names[lock.index()].clone(),
             mode,
-            wait_until: self.env.mono() + self.plan.patience,
+            wait_until: self.env.mono() + patience,
             held,
         };
         let asked = self.env.run_cancellable(tag, self.lock.acquire(ask)).await;

@@ -1,6 +1,7 @@
 //! The runs that follow the table: mixed faults, operations, and other settings.
 
 use super::{JobAnswer, RowAnswer};
+use crate::kind::JobKind;
 use crate::margins::limits::ColumnLimit;
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
@@ -33,7 +34,7 @@ impl JobAnswer {
         let mut all = Vec::new();
         for (index, (row, answer)) in job.rows.iter().zip(&self.rows).enumerate() {
             if row.is_shipped_model(job.what_if.catalogue) && !job.what_if.stop.is_raised() {
-                all.extend(tasks(answer, wanted).into_iter().map(|task| (index, task)));
+                all.extend(tasks(answer, row.kind(), wanted).into_iter().map(|task| (index, task)));
             }
         }
         let (done, shared) = (AtomicU64::new(0), Mutex::new(&mut self.rows));
@@ -70,7 +71,7 @@ impl JobAnswer {
     }
 }
 
-fn tasks(answer: &RowAnswer, wanted: Wanted) -> Vec<Task> {
+fn tasks(answer: &RowAnswer, kind: JobKind, wanted: Wanted) -> Vec<Task> {
     let mut tasks = Vec::from_iter(answer.limits.is_safe().then_some(Task::Mix));
     if wanted < Wanted::Everything {
         return tasks;
@@ -82,7 +83,7 @@ fn tasks(answer: &RowAnswer, wanted: Wanted) -> Vec<Task> {
             |it: &&ColumnLimit| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.fault.is_some());
         let columns = answer.limits.of_data().filter(|it| it.faults != FaultFamily::Drift);
         tasks.extend(columns.filter(needs_fault).map(|it| Task::Widen(it.faults)));
-        tasks.push(Task::ShortenOutage);
+        tasks.extend((kind != JobKind::Tick).then_some(Task::ShortenOutage));
     }
     tasks
 }

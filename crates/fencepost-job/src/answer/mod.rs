@@ -17,11 +17,12 @@ use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
 use crate::request::Request;
 use crate::rows::JobRow;
+use crate::scenarios::faults::JobScenario;
 use crate::trials::widening::{ShorterOutage, Widening};
 use choice::{Choice, Objection};
-use fencepost_explore::grid::{FaultFamily, GridTable, Harm};
+use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
 use fencepost_model::{Gate, Span};
-use fencepost_scenario::Variant;
+use fencepost_scenario::{Job, Variant};
 use fencepost_sweep::job::{contradictions, request_timeout};
 use fencepost_sweep::store::StoredSweep;
 use fencepost_sweep::{Refused, each_in_parallel};
@@ -134,7 +135,7 @@ impl JobAnswer {
             fixes: row.fixes.clone(),
             guarded_by: Fix::guarding(row),
             keys: job_file_keys(job, row),
-            limits: LockLimits::of(&job.table, job.in_grid(row), row.kind()),
+            limits: limits(job, row),
             two_holders: match with_two_holders.contains(&row.lock.name) {
                 true => FamilyMargin::of_two_holders(&job.table, job.in_grid(row)),
                 false => Vec::new(),
@@ -144,7 +145,8 @@ impl JobAnswer {
             request_timeout: request_timeout(job.what_if.catalogue, &row.lock),
             warnings: warnings(&row.lock),
             keeps_data_with_lock: row.keeps_data_with_lock(),
-            contradictions: contradictions(&row.job, job.what_if.catalogue, &row.lock),
+            contradictions: [contradictions(&row.job, job.what_if.catalogue, &row.lock), unsimulated(row)]
+                .concat(),
             stops_when_told: row.lock.features().loss_notice,
             mixed: None,
             objection: None,
@@ -216,6 +218,18 @@ impl JobAnswer {
     }
 }
 
+fn limits(job: &SearchedJob<'_>, row: &JobRow) -> LockLimits {
+    let mut limits = LockLimits::of(&job.table, job.in_grid(row), row.kind());
+    // The clients of a tick do not wait, so their runs show only a part of an outage.
+    if row.kind() == JobKind::Tick && limits.outage != Some(Outage::Endless) {
+        let waiting =
+            JobRow { job: Job { workload: Some(JobKind::Repeatable.word()), ..row.job }, ..row.clone() };
+        let can_run = row.is_shipped_model(job.what_if.catalogue);
+        limits.outage = can_run.then(|| job.what_if.outage(&waiting, JobScenario::HolderDies)).flatten();
+    }
+    limits
+}
+
 fn job_file_keys(job: &SearchedJob<'_>, row: &JobRow) -> Vec<String> {
     let Some(named) = job.rows.iter().find(|it| Some(&it.lock.name) == row.cure_of.as_ref()) else {
         return Vec::new();
@@ -227,6 +241,12 @@ fn job_file_keys(job: &SearchedJob<'_>, row: &JobRow) -> Vec<String> {
     let workload = row.job.workload.filter(|_| row.workload() != named.workload());
     keys.extend(workload.map(|name| format!("workload = \"{name}\"")));
     keys
+}
+
+fn unsimulated(row: &JobRow) -> Vec<String> {
+    let why = "a failover can lose a committed transaction, which the table does not show: make the standby synchronous, \
+               or set `data=elsewhere`";
+    Vec::from_iter((row.can_lose_data_in_failover() && !row.keeps_data_with_lock()).then(|| why.to_owned()))
 }
 
 fn warnings(lock: &Variant) -> Vec<String> {

@@ -2,7 +2,7 @@
 
 use super::{changed_lock, switches};
 use crate::kind::JobKind;
-use crate::missing::{is_set_to, span_of};
+use crate::missing::span_of;
 use crate::rows::JobRow;
 use crate::scenarios::times::{whole_seconds, work_under};
 use fencepost_model::{Commit, Gate, Span};
@@ -33,7 +33,7 @@ fencepost_model::named! {
         OneTransaction = "one transaction",
         /// give each step a unique key, so that the next holder can finish the job
         ResumableSteps = "resumable steps",
-        /// send the job's id as an idempotency key, and check the version when you record the call
+        /// send the job's id as an idempotency key, with a version check on the record of the call
         IdempotencyKey = "idempotency key",
         /// claim the job with a version check before you call
         ClaimFirst = "claim first",
@@ -127,10 +127,9 @@ impl Fix {
             Fix::Expiry => with_expiry(row, vocabulary),
             Fix::HoldAtLeast => with_least_hold(lock, vocabulary),
             Fix::StopWhenTold => with_loss_notice(lock, vocabulary).filter(|_| row.kind() == JobKind::Leader),
-            Fix::SyncStandby => {
-                let can_lose_data = row.keeps_data_with_lock() && is_set_to(lock, "replication", "async");
-                can_lose_data.then(|| lock.with_option("replication", "sync".into(), vocabulary))?
-            }
+            Fix::SyncStandby => row
+                .can_lose_data_in_failover()
+                .then(|| lock.with_option("replication", "sync".into(), vocabulary))?,
         }
     }
 }

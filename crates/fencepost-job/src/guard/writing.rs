@@ -14,6 +14,8 @@ use toml_edit::{DocumentMut, Key};
 
 /// The oldest format that has floors for margins. Writing a newer one would lock out the builds that workflows have pinned.
 const FORMAT_OF_FLOORS: i64 = 2;
+/// The oldest format whose `workload` is run.
+const FORMAT_OF_KINDS: i64 = 4;
 
 /// A new floor for outages allows this many times the longest of today.
 const OUTAGE_FACTOR: u64 = 2;
@@ -60,16 +62,14 @@ pub fn new_file(named: &[Variant], rows: &[JobRow], vocabulary: &Vocabulary) -> 
     numbers.extend(job.servers.map(|count| format!("servers = {count}\n")));
     let table =
         |lock: &&Variant| format!("\n[variant.{}]\n{}", Key::new(&lock.name), lines(lock, vocabulary));
+    let format = if job.workload.is_some() { FORMAT_OF_KINDS } else { FORMAT_OF_FLOORS };
     match locks[..] {
         [only] if rows[0].kind() != JobKind::Row => {
-            format!("{HEAD}format = {FORMAT_OF_FLOORS}\n{}\n{numbers}", only.keys(vocabulary).join("\n"))
+            format!("{HEAD}format = {format}\n{}\n{numbers}", only.keys(vocabulary).join("\n"))
         }
-        [only] => format!("{HEAD}format = {FORMAT_OF_FLOORS}\n{}{numbers}", lines(only, vocabulary)),
+        [only] => format!("{HEAD}format = {format}\n{}{numbers}", lines(only, vocabulary)),
         _ => {
-            format!(
-                "{HEAD}format = {FORMAT_OF_FLOORS}\n{numbers}{}",
-                String::from_iter(locks.iter().map(table))
-            )
+            format!("{HEAD}format = {format}\n{numbers}{}", String::from_iter(locks.iter().map(table)))
         }
     }
 }

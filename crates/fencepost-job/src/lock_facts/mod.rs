@@ -13,7 +13,7 @@ use crate::scenarios::faults::JobScenario;
 use crate::scenarios::lock_runs::lone_client;
 use fencepost_check::measure::Measures;
 use fencepost_explore::grid::{Harm, Outage};
-use fencepost_model::{Gate, Span};
+use fencepost_model::{Gate, Plan, Span};
 use fencepost_scenario::parse;
 use fencepost_sweep::measure_guarded;
 use serde::{Deserialize, Serialize};
@@ -86,7 +86,7 @@ impl Tokens {
             Safety::NotKnown => Tokens::Unknown,
             Safety::NotSafe(_) => {
                 let failures =
-                    [Harm::Data, Harm::Fencing].map(|harm| FamilyMargin::of_harm(&job.table, lock, harm));
+                    [Harm::Fencing, Harm::Data].map(|harm| FamilyMargin::of_harm(&job.table, lock, harm));
                 failures.concat().into_iter().next().map_or(Tokens::Unknown, Tokens::Fail)
             }
         }
@@ -108,9 +108,13 @@ impl AcquireCost {
     }
 }
 
-/// Runs one seed of a scenario that has one lock. `None` if the run could not be made.
-fn measures(what_if: WhatIf<'_>, text: &str, seed: u64) -> Option<Measures> {
+/// One seed of a scenario that has one lock.
+fn plan(what_if: WhatIf<'_>, text: &str, seed: u64) -> Option<Plan> {
     let scenario = parse("lock", "lock", text, &what_if.catalogue.vocabulary()).ok()?;
-    let plan = scenario.plan(&scenario.variants[0].name, seed);
-    measure_guarded(what_if.catalogue, &plan, what_if.runtime).ok()?.measures
+    Some(scenario.plan(&scenario.variants[0].name, seed))
+}
+
+/// `None` if the run could not be made.
+fn measures(what_if: WhatIf<'_>, text: &str, seed: u64) -> Option<Measures> {
+    measure_guarded(what_if.catalogue, &plan(what_if, text, seed)?, what_if.runtime).ok()?.measures
 }

@@ -1,11 +1,12 @@
 //! Measures how long nobody gets a lock after one of its servers is lost for good.
 
-use super::measures;
+use super::{measures, plan};
 use crate::margins::what_if::WhatIf;
 use crate::rows::JobRow;
 use crate::scenarios::lock_runs::{AFTER_LOSS, BEFORE_LOSS, SHORT_WORK, lost_server, time_of_loss};
 use crate::scenarios::times::Times;
-use fencepost_model::Span;
+use fencepost_model::{EventKind, Instant, LogChange, Span, StoreEvent};
+use fencepost_sweep::run_guarded;
 use serde::{Deserialize, Serialize};
 
 /// Each seed is run once for each server.
@@ -16,6 +17,8 @@ const SEEDS: u64 = 20;
 pub struct ServerLoss {
     /// The longest time without a grant; `None` if there was none until the server would have come back.
     pub downtime: Option<Span>,
+    /// Whether a server was elected or promoted after the loss, in the worst run.
+    pub has_new_leader: bool,
     /// The number of runs that `grants` adds up.
     pub runs: u64,
     /// The number of grants in each [`STEP`](ServerLoss::STEP), from [`BEFORE`](ServerLoss::BEFORE) the loss on.
@@ -58,13 +61,28 @@ impl ServerLoss {
             grants.get_mut(step as usize).into_iter().for_each(|count| *count += 1);
         }
         let LossRun { scenario, seed, downtime, .. } = worst.into_iter().rev().max_by_key(LossRun::rank)?;
-        Some(ServerLoss { downtime, runs: SEEDS, grants, seed, scenario })
+        let has_new_leader =
+            downtime.is_some() && has_new_leader(what_if, &scenario, seed, time_of_loss(row))?;
+        Some(ServerLoss { downtime, has_new_leader, runs: SEEDS, grants, seed, scenario })
     }
 
     /// The place of its scenario in the folder of a stored run.
     pub fn file(lock: &str) -> String {
         format!("lost-server/{lock}.toml")
     }
+}
+
+fn has_new_leader(what_if: WhatIf<'_>, scenario: &str, seed: u64, loss: Span) -> Option<bool> {
+    let run = run_guarded(what_if.catalogue, &plan(what_if, scenario, seed)?, what_if.runtime, true).ok()?;
+    let mut later = run.history.iter().filter(|event| event.at > Instant::START + loss);
+    Some(later.any(|event| {
+        matches!(
+            event.kind,
+            EventKind::Store(
+                StoreEvent::Promoted { .. } | StoreEvent::Log { change: LogChange::Elected { .. }, .. }
+            )
+        )
+    }))
 }
 
 impl LossRun {

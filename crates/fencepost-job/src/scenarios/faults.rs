@@ -41,7 +41,7 @@ fencepost_model::named! {
         LeaderPauses = "job-pause-leader",
         /// A server's clock jumps
         ClockJumps = "job-skew-server",
-        /// Clocks run fast or slow
+        /// The holder's clock runs slower than all others
         ClocksDrift = "job-drift",
         /// Split brain
         Split = "job-split",
@@ -73,6 +73,16 @@ impl JobScenario {
         file.into_text()
     }
 
+    /// Whether this scenario says anything about such a job.
+    pub(crate) fn matters_to(self, kind: JobKind) -> bool {
+        match self {
+            JobScenario::HolderCutOff => kind.has_data(),
+            // Between ticks, a drift adds up to a skew.
+            JobScenario::ClocksDrift => kind != JobKind::Tick,
+            _ => true,
+        }
+    }
+
     fn skips_idle(self, times: Times) -> bool {
         self != JobScenario::Cost && times.lease.max(times.work) > LONG_LEASE
     }
@@ -88,6 +98,10 @@ impl JobScenario {
         let ticks = Ticks::of(&row.job, times);
         let mut schedule = self.continuous(Times { start: times.start + ticks.period, ..times });
         schedule.workload.extend(ticks.keys());
+        // A tick also runs twice if a client that does not hold the lock is late.
+        if matches!(self, JobScenario::HolderPauses | JobScenario::HolderCutOff) {
+            schedule.faults.iter_mut().for_each(|fault| fault.keys["who"] = "c1".into());
+        }
         schedule
     }
 
@@ -132,10 +146,8 @@ impl JobScenario {
                 let all = ["c1", "c2", "c3"].map(|client| keys! { "who": client, "by": offset() });
                 all.map(|keys| FaultTable { when: None, kind: "skew", keys }).into()
             }
-            ClocksDrift => {
-                let ppm = || keys! { "min": -(LARGEST_DRIFT as i64), "max": count(LARGEST_DRIFT) };
-                ["servers", "c1"].map(|who| at("0s", "drift", keys! { "who": who, "ppm": ppm() })).into()
-            }
+            // Only the difference between clocks matters, so this also stands for servers and rivals that are fast.
+            ClocksDrift => early("drift", keys! { "who": "holder", "ppm": format!("-{LARGEST_DRIFT}ppm") }),
             ServerCrashes => {
                 let seldom = range(pace, percent(pace, 200));
                 vec![every(seldom, "power-cut", keys! { "who": "server", "restart-after": size })]

@@ -43,6 +43,7 @@ pub(crate) fn with_mistake(row: &JobRow, mistake: Mistake, is_made: bool, vocabu
     }
     let mut file =
         ScenarioWriter::new(mistake.meaning(), SEEDS, &row.job, Schedule { length, workload, faults });
+    file.set(keys! { "drawn-as": "mistake" });
     file.add_lock(&lock, None, vocabulary);
     file.into_text()
 }

@@ -22,7 +22,7 @@ const CALM_FACTOR: u64 = 5;
 #[derive(Clone, Copy, PartialEq)]
 pub(crate) struct Times {
     pub lease: Span,
-    /// The longest work. By default, it is 15 % of the lease, as in `four-locks`. A leader works for three leases.
+    /// The longest work. By default, it is 15 % of the lease, as in `four-locks`. A leader works for two leases.
     pub work: Span,
     /// The longest work in runs with faults. It is shorter than `work` if that lasts for many leases.
     pub struck_work: Span,
@@ -44,7 +44,7 @@ impl Times {
         let for_lock = if takeover > Some(usual) { usual + usual } else { usual };
         let largest_fault = for_lock.max(job.largest_fault.unwrap_or_default());
         let extra_latency = job.latency.unwrap_or_default().saturating_sub(USUAL_LATENCY);
-        let usual_share = if job.workload == Some(JobKind::Leader.word()) { 300 } else { 15 };
+        let usual_share = if job.workload == Some(JobKind::Leader.word()) { 200 } else { 15 };
         let work = job.work.unwrap_or(percent(lease, usual_share));
         let struck_work = longest_telling_work(lock, work, largest_fault).map_or(work, |most| work.min(most));
         Times {

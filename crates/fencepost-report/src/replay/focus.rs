@@ -20,6 +20,8 @@ use std::collections::{BTreeMap, BTreeSet};
 const MAX_TENURES: usize = 6;
 /// The maximum number of tenures (single holdings of a lock) to show if nothing was violated.
 const SAMPLE_TENURES: usize = 3;
+/// A wait between two tenures is shown if it is this many times the median.
+const OUTAGE_FACTOR: u64 = 10;
 /// The maximum number of faults and elections in a story about servers, beside those that it needs.
 const MAX_TURNS: usize = 10;
 
@@ -253,5 +255,21 @@ fn related_tenures(violation: &Violation, periods: &BTreeMap<TenureId, TenurePer
 fn sample(periods: &BTreeMap<TenureId, TenurePeriod>) -> Vec<TenureId> {
     let unusual =
         periods.values().position(|period| period.belief_end.is_some_and(|end| end != BeliefEnd::Released));
-    periods.keys().skip(unusual.unwrap_or(0)).take(SAMPLE_TENURES).copied().collect()
+    match unusual {
+        None => {
+            around_outage(periods).unwrap_or_else(|| periods.keys().take(SAMPLE_TENURES).copied().collect())
+        }
+        Some(first) => periods.keys().skip(first).take(SAMPLE_TENURES).copied().collect(),
+    }
+}
+
+/// The tenures before and after a wait that is far longer than the usual one; `None` if there is no such wait.
+fn around_outage(periods: &BTreeMap<TenureId, TenurePeriod>) -> Option<Vec<TenureId>> {
+    let held = Vec::from_iter(periods.iter().filter(|(_, period)| period.belief_end.is_some()));
+    let mut waits =
+        Vec::from_iter(held.windows(2).map(|pair| (pair[1].1.first.since(pair[0].1.first), pair)));
+    waits.sort_by_key(|(wait, _)| *wait);
+    let ((usual, _), (longest, pair)) = (waits.get(waits.len() / 2)?, waits.last()?);
+    (*longest > usual.saturating_mul(OUTAGE_FACTOR))
+        .then(|| pair.iter().map(|(tenure, _)| **tenure).collect())
 }

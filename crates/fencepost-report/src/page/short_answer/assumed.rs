@@ -59,7 +59,7 @@ pub(super) fn data(job: &JobAnswer) -> Option<String> {
     let with_lock =
         distinct(job.rows.iter().filter(|row| row.keeps_data_with_lock).map(|row| row.lock_name()));
     let sentence = match with_lock.is_empty() {
-        true => "The data is in a separate store, which never loses a write.".to_owned(),
+        true => "The data's store loses no write.".to_owned(),
         false => format!(
             "With {}, a failover or restore strikes the data too, unless you set `data=elsewhere`.",
             list(with_lock)

@@ -40,12 +40,9 @@ impl LockTable<'_> {
         let is_harmed = |lock: &&RowAnswer| margin_in(weakest(lock, &[FaultFamily::Pause])).is_some();
         let mut survived =
             Vec::from_iter(self.locks.iter().all(is_harmed).then(|| "a long pause".to_owned()));
-        survived.extend(self.late_write().map(|cut| format!("a write that arrives late ({cut})")));
+        survived.extend(self.late_write().map(|cut| format!("a late write ({cut})")));
         if job.kind.has_data() && !survived.is_empty() {
-            all.push(format!(
-                "None of these locks stops {}. Only a check at the data does.",
-                either(survived)
-            ));
+            all.push(format!("No lock here stops {}; only a check at the data does.", either(survived)));
         }
         let is_versioned =
             |row: &&RowAnswer| row.guarded_by == Some(Fix::VersionCheck) && row.limits.is_safe();
@@ -137,8 +134,9 @@ fn of_server_loss(lock: &RowAnswer) -> Option<Weakness<'_>> {
     let cause = match loss.downtime {
         None if facts.servers == 1 => "it has no other server",
         None => "no other server takes over",
-        Some(length) if length > NOTABLE_DOWNTIME => "another server has to take over first",
-        Some(_) => return None,
+        Some(length) if length <= NOTABLE_DOWNTIME => return None,
+        Some(_) if loss.has_new_leader => "another server has to take over",
+        Some(_) => "attempts wait for the silent server",
     };
     Some((&lock.name, cause.to_owned(), format!("{}@{}", ServerLoss::file(&lock.name), loss.seed)))
 }

@@ -1,8 +1,8 @@
 //! Says what each fix assumes and costs, and gives the code of the recommended one.
 
 use super::choice::against_safe_row;
+use super::limits::result;
 use crate::formatting::{distinct, either};
-use crate::grid::margin::tolerated;
 use crate::recipe::{DataStore, RecipeFor, token_source};
 use fencepost_explore::grid::{GridLock, GridTable};
 use fencepost_job::{Fix, JobAnswer, JobKind, RowAnswer};
@@ -44,8 +44,8 @@ pub(super) fn rows(table: &GridTable, job: &JobAnswer) -> Vec<(String, String)> 
 pub(super) fn terms(row: &RowAnswer, lock: &GridLock) -> String {
     let servers = lock.head.job.map_or(0, |job| job.servers);
     let mut parts = Vec::from_iter(row.guarded_by.map(|fix| assumption(fix, servers).to_owned()));
-    let skipping = distinct(row.skipped.iter().map(|it| tolerated(&it.tolerated)));
-    parts.extend((!skipping.is_empty()).then(|| format!("The job is never done after {}", either(skipping))));
+    let skipping = distinct(row.skipped.iter().map(|it| result(it.faults, &it.tolerated)));
+    parts.extend((!skipping.is_empty()).then(|| format!("A job is never done after {}", either(skipping))));
     parts.extend(row.has_bug().then(|| "The lock has a bug, which `fencepost verify` shows".to_owned()));
     parts.extend((!row.keys.is_empty()).then(|| format!("In a job file: `{}`", row.keys.join("`, `"))));
     parts.join(". ")

@@ -69,7 +69,7 @@ fn lines(table: &GridTable, row: &RowAnswer) -> Vec<String> {
     all
 }
 
-fn result(faults: FaultFamily, found: &Tolerated) -> String {
+pub(super) fn result(faults: FaultFamily, found: &Tolerated) -> String {
     let (column, cell) = (faults.word(), tolerated(found));
     match (found, faults) {
         (Tolerated::All, _) => format!("no damage under {column}"),

@@ -152,6 +152,7 @@ impl<'a> ShortAnswer<'a> {
         for (label, (row, lock)) in self.grid.labels.iter_mut().zip(job.rows.iter().zip(&self.table.locks)) {
             *label = choice::label(row, lock);
         }
+        self.grid.outages = job.rows.iter().map(|row| row.limits.outage).collect();
         if !job.measured.is_empty() {
             let measured = |(family, _): &(FaultFamily, _)| {
                 job.measured.get(family).map_or("-".to_owned(), |it| as_set(*it))
@@ -191,7 +192,7 @@ impl<'a> ShortAnswer<'a> {
             self.parts.insert(1, Part::of("When are there two leaders?", limits::of_two_leaders(job)));
         }
         if let Some(Choice::Take(best)) = job.choice {
-            self.parts.push(Part::of(operations::OF_THE_BEST, operations::rows(&job.rows[best])));
+            self.parts.push(Part::of(operations::OF_THE_BEST, operations::rows(&job.rows[best], job.kind)));
             self.code = Code::of(job.kind, &job.rows[best], &self.table.locks[best]);
         }
         self.parts.push(Part::of(WARNINGS, assumed::warnings(job)));

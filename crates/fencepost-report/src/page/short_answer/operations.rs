@@ -1,7 +1,7 @@
 //! The operations that break a lock, and the safe way to do each.
 
 use crate::formatting::{distinct, list};
-use fencepost_job::{OperationEffect, OperationResult, RowAnswer};
+use fencepost_job::{JobKind, OperationEffect, OperationResult, RowAnswer};
 use maud::{Markup, html};
 
 pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";
@@ -25,7 +25,10 @@ fn harmful(row: &RowAnswer) -> impl Iterator<Item = &OperationResult> + Clone {
 }
 
 /// One row for the operations that share a safe way, labelled with the worst that they did.
-pub(super) fn rows(row: &RowAnswer) -> Vec<(&'static str, String)> {
+pub(super) fn rows(row: &RowAnswer, kind: JobKind) -> Vec<(&'static str, String)> {
+    let is_borne =
+        |it: &OperationResult| kind == JobKind::Repeatable && it.effect == OperationEffect::TwoHolders;
+    let harmful = |row| harmful(row).filter(|it| !is_borne(it));
     let of_way = |way: &str| {
         let alike = harmful(row).filter(|it| safe_way(it) == way);
         let (worst, names) = (alike.clone().map(|it| it.effect).min()?, list(alike.map(|it| &it.name)));

@@ -4,7 +4,7 @@ use super::Verdict;
 use super::choice::{endless_outage, why_none};
 use crate::formatting::{distinct, either, list};
 use fencepost_explore::grid::GridTable;
-use fencepost_job::{Choice, Fix, JobAnswer, Pick, Picks, RowAnswer, Rule, is_for_production};
+use fencepost_job::{Choice, Fix, JobAnswer, JobKind, Pick, Picks, RowAnswer, Rule, is_for_production};
 
 impl Verdict {
     pub(super) fn of_picks(table: &GridTable, job: &JobAnswer, picks: &Picks) -> Verdict {
@@ -18,8 +18,10 @@ impl Verdict {
         }
         if !data.is_empty() {
             advice.push(format!("{} to keep data correct", with_fixes(&data)));
-            sentences
-                .push(format!("Data: {}.", reasons(job, &picks.correct_data, "protected it in every run")));
+            sentences.push(format!(
+                "Correct data: {}.",
+                reasons(job, &picks.correct_data, "protected the data in every run")
+            ));
         } else if job.kind.has_data() || work.is_empty() {
             sentences.push(why_none(table, job));
         }
@@ -70,7 +72,7 @@ fn reasons(job: &JobAnswer, pick: &Pick, all_have: &str) -> String {
     let names = list(pick.rows.iter().map(|index| job.rows[*index].lock_name()));
     let is_for_data = job.picks.as_ref().is_some_and(|picks| std::ptr::eq(&picks.correct_data, pick));
     let mut reasons = Vec::from_iter((is_for_data || pick.reasons.is_empty()).then_some(all_have));
-    reasons.extend(pick.reasons.iter().map(|rule| virtue(*rule)));
+    reasons.extend(pick.reasons.iter().map(|rule| virtue(*rule, job.kind)));
     match pick.rows.len() {
         1 => format!("{names} {}", list(reasons)),
         _ => format!("{names} tie; each {}", list(reasons)),
@@ -78,11 +80,12 @@ fn reasons(job: &JobAnswer, pick: &Pick, all_have: &str) -> String {
 }
 
 /// That which a row has if it wins by this rule.
-pub(super) const fn virtue(rule: Rule) -> &'static str {
+pub(super) fn virtue(rule: Rule, kind: JobKind) -> &'static str {
     match rule {
         Rule::NoEndlessOutage => "has no endless outage",
         Rule::NoFlaw => "has no bug or stall",
-        Rule::PreferredFix => "relies on the lock's own means",
+        Rule::PreferredFix if kind.facts().fixes.contains(&Fix::VersionCheck) => "needs no version check",
+        Rule::PreferredFix => "has the fix with the lowest price",
         Rule::NoChange => "needs the fewest changes",
         Rule::FewestServers => "needs the fewest servers",
         Rule::ShortestOutage => "has the shortest outage",

@@ -55,7 +55,7 @@ impl ShortAnswer<'_> {
         let terms = fixes::terms(row, &self.table.locks[index]);
         all.extend((!terms.is_empty()).then(|| format!("The fix of `{}`: {terms}.", row.name)));
         all.extend(
-            operations::rows(row)
+            operations::rows(row, job.kind)
                 .into_iter()
                 .map(|(effect, ways)| format!("Maintenance can cause {effect}. {ways}.")),
         );
@@ -81,7 +81,7 @@ fn why_rejected(job: &JobAnswer, index: usize, row: &RowAnswer) -> Option<String
         None if pick.reasons.is_empty() => "it is safe too".to_owned(),
         None => format!(
             "it is fit too, but the choice {}",
-            list(pick.reasons.iter().map(|rule| picks::virtue(*rule)))
+            list(pick.reasons.iter().map(|rule| picks::virtue(*rule, job.kind)))
         ),
         Some(objection) => match against_safe_row(objection) {
             Some(reason) => reason,

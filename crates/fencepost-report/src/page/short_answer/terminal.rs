@@ -67,7 +67,9 @@ fn table(answer: &ShortAnswer<'_>, width: usize) -> String {
 }
 
 fn settings(answer: &ShortAnswer<'_>) -> String {
-    let facts = Vec::from_iter(answer.settings().into_iter().map(|(_, fact)| fact));
+    let is_in_table = |topic: &str| answer.locks.is_some() && topic == "servers";
+    let facts =
+        Vec::from_iter(answer.settings().into_iter().filter(|it| !is_in_table(it.0)).map(|(_, fact)| fact));
     let settings = (!facts.is_empty()).then(|| format!("Settings: {}.", facts.join(", ")));
     let sentences = Vec::from_iter(settings.into_iter().chain(answer.about_job()));
     if sentences.is_empty() { String::new() } else { line(&sentences.join(" ")) }
@@ -138,9 +140,6 @@ fn line(text: &str) -> String {
 
 /// The command that tells the story of the worst failure; empty if nothing broke.
 pub fn story_command(loaded: &LoadedRun) -> String {
-    let compared = loaded.answer.iter().flat_map(|job| job.named()).flat_map(|row| &row.two_holders);
-    let of_two_holders = compared.map(|it| &it.case).find(|case| !case.is_empty());
-    let failure = words::first_failure(&Vec::from_iter(&loaded.grid.tables)).map(|(.., it)| &it.case);
-    let command = of_two_holders.or(failure).map(|case| format!("fencepost replay {}", quoted(case)));
-    next_commands(5, command.into_iter())
+    let failure = words::first_failure(&Vec::from_iter(&loaded.grid.tables));
+    next_commands(5, failure.map(|(.., it)| format!("fencepost replay {}", quoted(&it.case))).into_iter())
 }
