@@ -37,7 +37,7 @@ mod sometimes;
 mod state;
 
 #[doc(hidden)]
-pub use assumptions::STOPPED_RENEWAL;
+pub use assumptions::{STOPPED_RENEWAL, UNCHECKED_RELEASE};
 pub use findings::Findings;
 pub use judge::Judge;
 pub use needs::Needs;

@@ -1,7 +1,7 @@
 //! Says in a sentence which of a lock's assumptions did not hold, and by how much.
 
 use crate::formatting::{distinct, in_words};
-use fencepost_check::STOPPED_RENEWAL;
+use fencepost_check::{STOPPED_RENEWAL, UNCHECKED_RELEASE};
 use fencepost_model::{Assumption, Exceeded, Quantity, Span};
 
 /// Describes how the lock's assumptions were exceeded, without a full stop. Each fact is mentioned once.
@@ -39,6 +39,9 @@ fn describe(exceeded: &Exceeded) -> String {
         Assumption::DataIsKept => format!("{by} was emptied, or restored from a backup"),
         Assumption::OneLock => format!("{by} was set up so that the clients did not share one lock"),
         Assumption::NoEviction => format!("{by} evicted the lock"),
+        Assumption::NoForcedRelease if by == UNCHECKED_RELEASE => {
+            format!("{by} deleted the key of another holder")
+        }
         Assumption::NoForcedRelease => format!("the lock was removed from {by} by force"),
         Assumption::UndisturbedExpiry => {
             format!("faults occurred {size} while the lease should have run out")

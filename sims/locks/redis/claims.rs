@@ -35,38 +35,28 @@ impl StoreAssumptions {
         let with_store =
             |(way, delay)| StopsInTime { assumptions: [self.grant_assumptions(), way].concat(), delay };
         let ways: Vec<_> = ways_to_stop_in_time(&self.settings).into_iter().map(with_store).collect();
-        let fencing = self.settings.fencing.then(|| claim(FENCING, self.forgets_nothing.clone()));
-        let usable_lease = self.settings.passes_on_late_grants().then(|| not_claimed(USABLE_LEASE));
-        if !self.settings.checks_owner() {
-            // A late release of any earlier owner can end a grant, so no assumption about the holders excludes that.
-            let of_gate = owner_claims_with(tokens, &[], context);
-            return of_gate
-                .into_iter()
-                .chain([always(WELL_BEHAVED)])
-                .chain(fencing)
-                .chain(usable_lease)
-                .collect();
-        }
         let mut claims = vec![claim(EXCLUSIVE_GRANT, self.grant_assumptions())];
         claims.extend(owner_claims_with(tokens, &ways, context));
         // The first copy of a repeated acquire may come late, and bring back a key that the holder has lost.
         let no_late_copy = (self.settings.command_retries > 0 || self.settings.reuse_value)
             .then(|| at_most(Assumption::BoundedDelay, self.settings.command_timeout));
-        claims.extend([
-            always(OWNERSHIP),
-            claim(TRUTHFUL, Vec::from_iter(no_late_copy)),
-            always(WELL_BEHAVED),
-        ]);
+        claims.push(claim(OWNERSHIP, own_releases(self.settings.checks_owner())));
+        // Without an owner check, "released" may be about somebody else's key.
+        claims.extend(self.settings.checks_owner().then(|| claim(TRUTHFUL, Vec::from_iter(no_late_copy))));
+        claims.push(always(WELL_BEHAVED));
         if self.settings.reentrant {
             // Re-entrancy assumes no data loss: a server that loses the hold count frees the lock too early.
             claims.push(claim(REENTRANT, self.forgets_nothing.clone()));
         }
-        claims.extend(fencing.into_iter().chain(usable_lease));
+        if self.settings.fencing {
+            claims.push(claim(FENCING, self.forgets_nothing.clone()));
+        }
+        claims.extend(self.settings.passes_on_late_grants().then(|| not_claimed(USABLE_LEASE)));
         claims
     }
 
     fn grant_assumptions(&self) -> Alternative {
-        let mut bounds = self.forgets_nothing.clone();
+        let mut bounds = [own_releases(self.settings.checks_owner()), self.forgets_nothing.clone()].concat();
         if self.settings.expiry {
             bounds.push(never(Assumption::NoWallStep));
             bounds.extend(&self.expires_on_time);
@@ -76,6 +66,11 @@ impl StoreAssumptions {
         }
         bounds
     }
+}
+
+/// Assumptions under which a release deletes only its own key. Without an owner check, a late one is a forced release.
+pub(crate) fn own_releases(checks_owner: bool) -> Alternative {
+    Vec::from_iter((!checks_owner).then(|| never(Assumption::NoForcedRelease)))
 }
 
 /// Assumptions under which a single server forgets nothing. If it forgets a key, it grants the lock

@@ -1,6 +1,7 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::{NodePersistence, RedlockSettings};
+use crate::redis::claims::own_releases;
 use crate::shared::owner_claims::{
     StopsInTime, Tokens, always, at_most, claim, drift_within, never, not_claimed, owner_claims_with,
 };
@@ -11,16 +12,16 @@ use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Span}
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = RedlockSettings::of(context.settings);
     // Claim that owners stop in time only if they have a deadline. Without one, an owner may learn
-    // arbitrarily late that it has lost the lock. Without `owner-check`, a release of any earlier owner can end a grant.
-    let way = (settings.has_deadline() && settings.owner_check)
+    // arbitrarily late that it has lost the lock.
+    let way = settings
+        .has_deadline()
         .then(|| StopsInTime { assumptions: belief_assumptions(&settings), delay: settings.reserve });
     // Truthful replies depend on the clocks. If the owner underestimates how long its acquire took, it
     // may report a grant although the first node's key expired before the last node voted. A late grant does the same.
     let truthful = [clock_assumptions(&settings).to_vec(), replica_assumptions(&settings)].concat();
-    let mut claims =
-        Vec::from_iter(settings.owner_check.then(|| claim(EXCLUSIVE_GRANT, grant_assumptions(&settings))));
+    let mut claims = vec![claim(EXCLUSIVE_GRANT, grant_assumptions(&settings))];
     claims.extend(owner_claims_with(Tokens::None, way.as_slice(), context));
-    claims.extend(settings.owner_check.then(|| always(OWNERSHIP)));
+    claims.push(claim(OWNERSHIP, own_releases(settings.owner_check)));
     claims.extend((settings.owner_check && !settings.late_grant).then(|| claim(TRUTHFUL, truthful)));
     claims.extend([always(WELL_BEHAVED), claim(PROGRESS, progress_assumptions(&settings))]);
     claims.extend(settings.late_grant.then(|| not_claimed(USABLE_LEASE)));
@@ -35,6 +36,7 @@ fn grant_assumptions(settings: &RedlockSettings) -> Alternative {
         NodePersistence::Always | NodePersistence::Silent => vec![],
         NodePersistence::None | NodePersistence::EverySecond => vec![never(Assumption::DurableNodes)],
     };
+    bounds.splice(..0, own_releases(settings.owner_check));
     bounds.push(never(Assumption::NoWallStep));
     if settings.replicas > 0 {
         bounds.retain(|bound| bound.assumption != Assumption::DurableNodes);

@@ -185,7 +185,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
             NodeState::Nothing => clean_up.forget(),
             NodeState::Unanswered(_) => {}
         }
-        let release = match self.settings.owner_check {
+        let release = match self.settings.owner_check || state == NodeState::Nothing {
             true => entry.remove(),
             false => Command::Delete { key: entry.key.clone() },
         };

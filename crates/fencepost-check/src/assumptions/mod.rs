@@ -27,7 +27,7 @@
 //! | session survives | tenures that ended with their session | `node` |
 //! | durable nodes | restarts after which the tenures' nodes lacked rows that they had before | `node` |
 //! | synchronous replication | state of the tenures lost in a failover or rolled back, and changes or answers of a replaced primary | `node` |
-//! | no eviction, no forced release | state of the tenures that was evicted, or removed by an administrator | `node` |
+//! | no eviction, no forced release | state of the tenures that was evicted, or removed by an administrator or a release without an owner check | `node` |
 //! | undisturbed expiry | periods with faults since the owner stopped; a clock step or a power cut since its acquire | `node` |
 //! | timely answers | the time of an ordinary request on this network | `outage` |
 //! | short time-outs, steady faults, clean failures | the cause that `keeps-serving` found for an outage | `outage` |
@@ -58,6 +58,8 @@ use std::collections::BTreeSet;
 
 /// Precedes the owner's name in [`Exceeded::by`] if its renewal ended at an error, although the store came back.
 pub const STOPPED_RENEWAL: &str = "the renewal of ";
+/// The value of [`Exceeded::by`] if a client's release removed a tenure, and not an administrator.
+pub const UNCHECKED_RELEASE: &str = "a release without an owner check";
 
 /// Whether a violation is inside the lock's claims, and if not, which assumptions were exceeded. Refers to
 /// owners and machines by id; `resolve` looks up their names.
@@ -86,6 +88,8 @@ enum ExcessCause {
     Owner(OwnerId),
     /// This owner's renewal, which ended at its first error.
     StoppedRenewal(OwnerId),
+    /// A release that deleted the state of another tenure.
+    UncheckedRelease,
     Process(ProcessId),
     Machine(MachineId),
     Machines(MachineId, MachineId),
@@ -231,7 +235,7 @@ impl<'a> Scope<'a> {
             }
             Assumption::ClientClocksAgree => clock::spread_of_clients(self),
             Assumption::NoEviction => node::incidents(self, assumption, |node| node.evicted),
-            Assumption::NoForcedRelease => node::incidents(self, assumption, |node| node.forced),
+            Assumption::NoForcedRelease => node::forced_releases(self),
             Assumption::UndisturbedExpiry => node::disturbances(self),
             Assumption::TimelyAnswers => outage::request_time(self),
             Assumption::ShortTimeouts => outage::longest_wait(self),
@@ -346,6 +350,7 @@ impl ExcessCause {
             ExcessCause::Resource => resource().to_owned(),
             ExcessCause::Owner(owner) => roster.owner(owner).to_owned(),
             ExcessCause::StoppedRenewal(owner) => format!("{STOPPED_RENEWAL}{}", roster.owner(owner)),
+            ExcessCause::UncheckedRelease => UNCHECKED_RELEASE.to_owned(),
             ExcessCause::Process(process) => roster.process(process).to_owned(),
             ExcessCause::Machine(machine) => roster.machine(machine).to_owned(),
             ExcessCause::Machines(first, second) => {

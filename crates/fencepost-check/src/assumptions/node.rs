@@ -2,7 +2,9 @@
 
 use super::{ExcessCause, Measure, Scope};
 use crate::NodeIncidents;
+use fencepost_model::property_name::OWNERSHIP;
 use fencepost_model::{Assumption, Evidence, Quantity};
+use std::collections::BTreeSet;
 
 pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
     let mut measure = Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody };
@@ -43,6 +45,24 @@ pub(super) fn unreplicated(scope: &Scope<'_>) -> Measure {
         }
         _ => changes,
     }
+}
+
+/// Counts the forced releases. A lock whose `ownership` depends on this assumption has releases that check no owner, so
+/// each that removes somebody else's state counts too. That includes single votes for an acquire.
+pub(super) fn forced_releases(scope: &Scope<'_>) -> Measure {
+    let (state, assumption) = (scope.state, Assumption::NoForcedRelease);
+    if scope.claim_names(OWNERSHIP, assumption) {
+        let attempts =
+            BTreeSet::from_iter(scope.tenures.iter().filter_map(|id| Some(state.tenure(*id)?.attempt)));
+        let tries =
+            attempts.into_iter().flat_map(|it| state.tenures_of(it)).filter_map(|id| state.tenure(id));
+        let removed =
+            tries.flat_map(|it| it.promises.iter()).map(|it| u64::from(it.details.removed_by_other)).sum();
+        if removed > 0 {
+            return Measure { amount: Quantity::Times(removed), by: ExcessCause::UncheckedRelease };
+        }
+    }
+    incidents(scope, assumption, |node| node.forced)
 }
 
 /// Counts incidents of one kind, such as evictions, on the servers that granted the tenures in a violation.

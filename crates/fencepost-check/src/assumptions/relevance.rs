@@ -73,6 +73,8 @@ impl Scope<'_> {
                 is_late || self.clocks_explain_deadline(id, tenure, met, Span::ZERO) || explains_grants()
             }
             SessionSurvives => was_in_use(tenure, met) || self.tokens_are_out_of_order(),
+            // A release without an owner check can also remove a vote before the others have made it a grant.
+            NoForcedRelease if self.claim_names(OWNERSHIP, assumption) => true,
             NoEviction | NoForcedRelease | SynchronousReplication => {
                 self.all_were_granted() || self.tokens_are_out_of_order()
             }

@@ -186,6 +186,8 @@ pub struct NodeIncidents {
     pub(crate) session_ended: bool,
     pub(crate) evicted: u32,
     pub(crate) forced: u32,
+    /// The number of times that a release of another tenure deleted the state.
+    pub(crate) removed_by_other: u32,
     /// The number of unreplicated changes to this lock: lost in a failover, rolled back, or made by a deposed
     /// primary.
     pub(crate) unreplicated: u32,
@@ -224,6 +226,7 @@ impl Promises {
             EndReason::SessionEnded => incidents.session_ended = true,
             EndReason::Evicted => incidents.evicted += 1,
             EndReason::Forced => incidents.forced += 1,
+            EndReason::RemovedByOther => incidents.removed_by_other += 1,
             EndReason::LostInFailover => incidents.unreplicated += 1,
             // Do not count a rolled-back change twice: a deposed primary's change was already counted as
             // unreplicated when it was made.
