@@ -27,7 +27,7 @@ pub(super) const PRESET: Preset = Preset {
         /// time-out of a command, in milliseconds
         "timeout" = Span::from_secs(3), TIME => "command-timeout = timeout";
         /// number of retries of a command
-        "retryAttempts" = 4, number(0, 100) => "command-retries = retryAttempts, of extensions and releases";
+        "retryAttempts" = 4, number(0, 100) => "command-retries = retryAttempts, of extensions and releases; as many spare-connections";
         /// pause between retries; in the library a strategy, by default `EqualJitterDelay` from 1 s to 2 s
         "retryDelay" = Span::from_secs(1), TIME => "command-retry-interval = retryDelay";
         /// pause between retries in versions before 3.48, in milliseconds; `0s` for none
@@ -60,6 +60,7 @@ pub(super) const PRESET: Preset = Preset {
         "one watchdog renews all locks of a client together, so the first renewal may come sooner",
         "with replicas, the library waits for all of them up to `slavesSyncTimeout`, but one is enough; the model \
          waits for one",
+        "after a restart of the server, the library may need seconds to reconnect; the model does so at once",
         Preset::MAY_HIDE_HARM,
         "the lock belongs to a thread, so a late `unlock` can free the next lock of that thread",
         "the pauses between retries are random and grow, so the last retry in time may come sooner",
@@ -130,6 +131,9 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("drift-allowance", 0.into()),
         ("command-timeout", as_timeout(options.span("timeout"))),
     ];
+    // The library keeps a pool of idle connections, so no retry of a renewal has to open one.
+    settings
+        .extend((renew > Span::ZERO).then(|| ("spare-connections", options.number("retryAttempts").into())));
     if options.number("replicas") > 0 {
         let confirmed = u64::from(options.flag("checkLockSyncedSlaves"));
         settings.push(("wait", confirmed.into()));

@@ -36,6 +36,8 @@ pub struct RedisLock<E, P> {
     #[cfg(feature = "simulator")]
     pub(super) leftovers: Option<Rc<Leftovers>>,
     pub(super) silence: Rc<Silence>,
+    /// Whether the `spare-connections` have been opened.
+    pub(super) has_spares: Rc<Cell<bool>>,
 }
 
 /// The data that a client needs to extend and release a tenure.
@@ -161,6 +163,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             store,
             settings: Rc::new(settings),
             silence: Rc::default(),
+            has_spares: Rc::default(),
         }
     }
 

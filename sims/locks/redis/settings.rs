@@ -79,6 +79,9 @@ settings! {
         /// whether a release checks whose key it is; if not, it is a plain `DEL`, and a late one frees the lock
         /// of the next holder
         owner_check: bool = true;
+        /// number of further connections that a client with renewal keeps open; TCP repeats a retry on one of
+        /// them at longer intervals than the handshake of a new one
+        spare_connections: u64 = 0, number(0, 100);
     }
     adjust RedisSettings::with_ordered_pauses
 }
@@ -154,7 +157,7 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
     );
     Unused::of(settings)
         .idle(!redis.expiry, &of_expiry, "the key has no expiry")
-        .idle_without_renewal(settings, &["loss-notice", "failed-renewal"])
+        .idle_without_renewal(settings, &["loss-notice", "failed-renewal", "spare-connections"])
         .idle(
             redis.failed_renewal == FailedRenewal::Stop,
             &["loss-notice"],

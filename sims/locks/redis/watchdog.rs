@@ -2,7 +2,8 @@
 
 use super::lock::TenureState;
 use super::{FailedRenewal, RedisDefect, RedisLock};
-use crate::stores::kv::KeyValue;
+use crate::stores::Purpose;
+use crate::stores::kv::{Command, KeyValue};
 use fencepost_lock::{Env, Extended, Lease, TaskHandle, race};
 use fencepost_model::{Mono, Span};
 use std::rc::Rc;
@@ -17,6 +18,9 @@ pub(super) struct Watchdog<E: Env> {
 
 impl<E: Env> Watchdog<E> {
     pub fn start<P: KeyValue>(lock: &RedisLock<E, P>, held: &Rc<TenureState>, lease: &Lease) -> Watchdog<E> {
+        if lock.settings.spare_connections > 0 && !lock.has_spares.replace(true) {
+            open_spares(lock, held);
+        }
         let ends = lock.settings.max_hold.map(|limit| lock.env.mono() + limit);
         let renewal = Renewal { lock: lock.clone(), ends, held: held.clone(), lease: lease.clone() };
         let tied = !lock.settings.has(RedisDefect::WatchdogOutlivesUnlock);
@@ -33,6 +37,16 @@ impl<E: Env> Drop for Watchdog<E> {
         if self.stops_on_drop {
             self.stop();
         }
+    }
+}
+
+/// Fills the client's pool: reads that are sent at the same time each need a connection.
+fn open_spares<E: Env, P: KeyValue>(lock: &RedisLock<E, P>, held: &TenureState) {
+    for _ in 0..=lock.settings.spare_connections {
+        let (reader, key) = (lock.clone(), held.entry.key.clone());
+        lock.env.spawn(async move {
+            reader.send(Purpose::Status, Command::Get { key }).await;
+        });
     }
 }
 

@@ -31,6 +31,7 @@ const LEFT_OUT: &[&str] = &[
     "reuse-value",
     "late-grant",
     "owner-check",
+    "spare-connections",
     "replicas",
 ];
 
