@@ -29,10 +29,6 @@ const EXPECTED_FAILURES: &[ExpectedFailure] = &[
     ExpectedFailure { command: "compare none", code: 1, prints: "UNEXPECTED job-work/" },
     ExpectedFailure { command: "compare always", code: 1, prints: "UNEXPECTED job-work/" },
     ExpectedFailure { command: "compare never", code: 2, prints: "never had a holder" },
-    // A semaphore admits several holders, and the job of `compare` needs a single one.
-    ExpectedFailure { command: "compare redis-semaphore", code: 1, prints: "UNEXPECTED job-work/" },
-    ExpectedFailure { command: "compare consul-semaphore", code: 1, prints: "UNEXPECTED job-work/" },
-    ExpectedFailure { command: "compare zookeeper-semaphore", code: 1, prints: "UNEXPECTED job-work/" },
 ];
 
 /// Runs the commands that have one of these words, or all if there is none.

@@ -51,7 +51,7 @@ fn text(
     let job = Job { clients: Some(clients), latency: row.job.latency, ..Job::default() };
     let mut file = ScenarioWriter::new(title, 1, &job, schedule);
     // The runs must not depend on the name of the file in which one of them is stored.
-    file.set(keys! { "drawn-as": "lock" });
+    file.set(keys! { "drawn-as": "lock@0" });
     file.add_lock(&row.simulated(), None, vocabulary);
     file.into_text()
 }

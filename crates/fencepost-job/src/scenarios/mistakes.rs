@@ -43,7 +43,7 @@ pub(crate) fn with_mistake(row: &JobRow, mistake: Mistake, is_made: bool, vocabu
     }
     let mut file =
         ScenarioWriter::new(mistake.meaning(), SEEDS, &row.job, Schedule { length, workload, faults });
-    file.set(keys! { "drawn-as": "mistake" });
+    file.set(keys! { "drawn-as": "mistake@0" });
     file.add_lock(&lock, None, vocabulary);
     file.into_text()
 }

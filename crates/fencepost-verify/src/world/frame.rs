@@ -119,7 +119,9 @@ impl<'a> Frame<'a> {
         let length = if is_model { length.min(affordable).max(MILLISECOND) } else { length };
         // A semaphore is contended only if more owners ask than it has permits.
         let clients = clients + (subject.features.permits.unwrap_or(1) as u64 - 1) / owners;
-        let has_datagrams = is_model && !subject.variant.commit.is_transaction() && dice.one_in(10);
+        // A transaction needs a connection, and so does the code that `compare` prints for a job.
+        let needs_connection = subject.variant.commit.is_transaction() || subject.job.workload.is_some();
+        let has_datagrams = is_model && !needs_connection && dice.one_in(10);
         let (hold, think) = match kind {
             WorldKind::Crowd => (dice.percent_of(latency, 100, 2_000), Span::ZERO),
             WorldKind::Comeback => (dice.percent_of(lease, 30, 90), dice.percent_of(downtime, 120, 250)),

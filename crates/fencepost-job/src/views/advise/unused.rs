@@ -114,6 +114,10 @@ impl Finder<'_> {
 
     fn of_program(&mut self, advised: &AdviceResult) {
         let advice = self.advice;
+        if advice.job.mistake.is_some() {
+            let why = "`advise` tries the job without its mistake; `compare` runs it";
+            self.add("", UnusedValue::not_as_given("mistake", why));
+        }
         if advice.obeys_deadline && !advice.variant.features().deadline {
             self.add(
                 "",
