@@ -5,7 +5,7 @@
 mod project;
 
 pub use project::{
-    CommandOutput, TempProject, command_in, env_number, is_long, seeds, sleep_millis, succeed,
+    CommandOutput, TempProject, command_in, env_number, is_long, sample, seeds, sleep_millis, succeed,
 };
 
 pub const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-for-programs");

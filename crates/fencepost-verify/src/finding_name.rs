@@ -27,6 +27,11 @@ pub(crate) fn finding_name(
     let Some(lease) = subject.lease().filter(|_| subject.is_real()) else { return String::new() };
     let faults = faults_before(violation.at, plan, run);
     let symptom = match (&violation.evidence, property) {
+        (Evidence::Overlap { first, first_owner, from, .. }, _)
+            if could_have_renewed(*first, *first_owner, *from, lease, plan, run) =>
+        {
+            return "two-holders/renewal-stopped".to_owned();
+        }
         (Evidence::Overlap { first, from, .. }, _)
             if subject.client.offers(Offer::Extend)
                 && unwatched_lease_start(*first, *from, run)
@@ -77,6 +82,41 @@ pub(crate) fn is_covered(name: &str, known: &str) -> bool {
             || matches!((cause, known_cause), ("after-fault", "no-fault") | ("told-late", "never-told")))
 }
 
+/// Whether a holder without a deadline lost its lease because its renewal did not resume after a fault. The length of
+/// that fault is then no excuse, so this cause comes before all others.
+fn could_have_renewed(
+    tenure: TenureId,
+    owner: OwnerId,
+    overlap: Instant,
+    lease: Span,
+    plan: &Plan,
+    run: &RunResult,
+) -> bool {
+    let (Some((got, false)), end) = belief_of(tenure, run) else { return false };
+    let (holder, granted) = (run.roster.process_of(owner), last_reply_sent(owner, got, run).unwrap_or(got));
+    let mut faults = faults_before(end, plan, run);
+    faults.retain(|it| it.concerns(holder));
+    // A wrong clock moves the end of the lease, or the holder's timers.
+    let has_true_clocks = faults.iter().all(|it| it.family != FaultFamily::Clock);
+    let open = faults.iter().map(|it| it.over).max().filter(|open| has_true_clocks && *open > granted);
+    let holding = Holding { holder, granted, until: overlap };
+    open.is_some_and(|open| holding.has_stopped_renewing(open, end, lease.millionths(WHOLE_LEASE), run))
+}
+
+/// When a holder got its lock and whether it had a deadline, and when it stopped thinking that it held the lock.
+fn belief_of(tenure: TenureId, run: &RunResult) -> (Option<(Instant, bool)>, Instant) {
+    let start = run.history.iter().find_map(|event| match event.kind {
+        EventKind::Client(ClientEvent::BeliefStarted { tenure: it, deadline, .. }) if it == tenure => {
+            Some((event.at, deadline.is_some()))
+        }
+        _ => None,
+    });
+    let end = run.history.iter().find(
+        |event| matches!(event.kind, EventKind::Client(ClientEvent::BeliefEnded { tenure: it, .. }) if it == tenure),
+    );
+    (start, end.map_or(run.ended_at, |it| it.at))
+}
+
 /// The time at which a server last granted or extended a lease before `end`; `None` if its holder has a deadline.
 fn unwatched_lease_start(tenure: TenureId, end: Instant, run: &RunResult) -> Option<Instant> {
     let acquire = run.history.iter().find_map(|event| match event.kind {
@@ -110,12 +150,23 @@ struct Strike<'a> {
     family: FaultFamily,
     from: Instant,
     until: Instant,
+    /// When it has ended, and the last message that it delays has arrived.
+    over: Instant,
     /// The longest time for which it keeps any message back.
     silence: Span,
     processes: &'a [ProcessId],
     hits_server: bool,
     /// The client whose message it hits; `None` for other faults, or if it may be any client.
     client: Option<&'a str>,
+}
+
+impl Strike<'_> {
+    fn concerns(&self, holder: ProcessId) -> bool {
+        self.hits_server
+            || self.processes.is_empty()
+            || self.processes.contains(&holder)
+            || self.family == FaultFamily::Clock
+    }
 }
 
 /// The time for which these faults have kept messages back since `start`.
@@ -144,6 +195,7 @@ fn faults_before<'a>(end: Instant, plan: &'a Plan, run: &'a RunResult) -> Vec<St
             family: FaultFamily::of(what),
             from,
             until,
+            over: event.at + lasts + if matches!(what, Fault::Delay { .. }) { silence } else { Span::ZERO },
             silence,
             processes: &struck.processes,
             hits_server,
@@ -162,29 +214,15 @@ fn cause_of_overlap(
     let Evidence::Overlap { first, first_owner, second_owner, from, .. } = violation.evidence else {
         return "";
     };
-    let start = run.history.iter().find_map(|event| match event.kind {
-        EventKind::Client(ClientEvent::BeliefStarted { tenure, deadline, .. }) if tenure == first => {
-            Some((event.at, deadline.is_some()))
-        }
-        _ => None,
-    });
+    let (start, end) = belief_of(first, run);
     let ((got, has_deadline), holder) = (start.unwrap_or_default(), run.roster.process_of(first_owner));
-    let until = run.history.iter().find(
-        |it| matches!(it.kind, EventKind::Client(ClientEvent::BeliefEnded { tenure, .. }) if tenure == first),
-    );
     let asked = run.history.iter().rfind(|it| {
         it.at <= got
             && matches!(it.kind, EventKind::Client(ClientEvent::Invoked { tag, call: Call::Acquire, .. }) if tag.owner == first_owner)
     });
     let asked = asked.map_or(got, |it| it.at);
     let recent = got.min(from - lease) - lease;
-    let concerns = |it: &&Strike<'_>| {
-        it.hits_server
-            || it.processes.is_empty()
-            || it.processes.contains(&holder)
-            || it.family == FaultFamily::Clock
-    };
-    let faults = || faults.iter().filter(concerns);
+    let faults = || faults.iter().filter(|it| it.concerns(holder));
     let has = |family| {
         faults().any(|it| {
             it.family == family && (it.hits_server && it.until >= recent || family == FaultFamily::Clock)
@@ -204,9 +242,7 @@ fn cause_of_overlap(
         .is_some_and(|sent| from.since(sent) >= lease.millionths(WHOLE_LEASE));
     match faults().next() {
         _ if is_second_stale => "stale-grant",
-        _ if is_cut_off && until.map_or(run.ended_at, |it| it.at).since(from) > lease.saturating_mul(3) => {
-            "never-told"
-        }
+        _ if is_cut_off && end.since(from) > lease.saturating_mul(3) => "never-told",
         _ if is_cut_off => "told-late",
         _ if has(FaultFamily::Crash) || has(FaultFamily::Storage) => "server-crash",
         _ if has(FaultFamily::Clock) => "clock",

@@ -1,6 +1,6 @@
 //! Reads from the messages of a real client whether its lease can have run out.
 
-use fencepost_model::{EventKind, Instant, ProcessId, ProcessRole, Span, TraceEvent};
+use fencepost_model::{ClientEvent, EventKind, Instant, ProcessId, ProcessRole, Span, TraceEvent};
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
 
@@ -34,6 +34,55 @@ impl Holding {
         let lapses = Vec::from_iter(servers.iter().filter_map(|(id, _)| self.lapse_at(*id, &answers, lease)));
         let has_lost_majority = 2 * lapses.len() >= servers.len();
         lapses.into_iter().min().filter(|_| has_lost_majority)
+    }
+
+    /// Whether the holder let a `lease` run out that it could have renewed: it renews in the background, its way to the
+    /// servers was `open` again in time, and it did not try again for a whole lease, up to the `end` of its hold.
+    pub fn has_stopped_renewing(&self, open: Instant, end: Instant, lease: Span, run: &RunResult) -> bool {
+        let mut confirmed = Vec::new();
+        let mut last_contact = self.granted;
+        for event in run.history.iter().filter(|it| it.at > self.granted && it.at < end) {
+            let EventKind::Trace(TraceEvent::Command { source, target, kind, name, text, took }) =
+                &event.kind
+            else {
+                continue;
+            };
+            if [*source, *target].contains(&self.holder) && kind.starts_with("extend") && !is_upkeep(name) {
+                last_contact = event.at;
+                confirmed.extend(
+                    (*target == self.holder && took.is_none() && !is_error(text)).then_some(event.at),
+                );
+            }
+        }
+        // An answer after the fault, or after the end of a lease, may have told the holder that its lock is gone.
+        let renewed = confirmed.last().copied().unwrap_or(self.granted);
+        let idle_from = open.max(last_contact);
+        renewed <= open
+            && self.first_gap(&confirmed, lease) == Some(renewed)
+            && idle_from.since(renewed) < lease
+            && end.since(idle_from) >= lease
+            && self.renews_in_background(run)
+    }
+
+    /// Whether the holder has sent a command for its lock while none of its calls was open.
+    fn renews_in_background(&self, run: &RunResult) -> bool {
+        let mut calls = 0_u32;
+        run.history.iter().take_while(|it| it.at <= self.until).any(|event| {
+            let is_own = |owner| run.roster.process_of(owner) == self.holder;
+            match &event.kind {
+                EventKind::Client(ClientEvent::Invoked { tag, .. }) if is_own(tag.owner) => calls += 1,
+                EventKind::Client(ClientEvent::Returned { tag, .. }) if is_own(tag.owner) => {
+                    calls = calls.saturating_sub(1);
+                }
+                EventKind::Trace(TraceEvent::Command {
+                    source, kind: "extend", name, took: None, ..
+                }) => {
+                    return *source == self.holder && calls == 0 && !is_upkeep(name);
+                }
+                _ => {}
+            }
+            false
+        })
     }
 
     /// A renewal consists of the holder's frequent commands, and needs each of them.

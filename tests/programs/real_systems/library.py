@@ -11,10 +11,23 @@ import socket
 import sys
 import time
 
+
+class ErrorReply(OSError):
+    pass
+
+
 host, bug, *second_bug = sys.argv[1:]
 PASSWORD = "open-sesame"
 MARKUP = "<b>\x1b[31m"
-TIME_OUT = None if bug == "renews-patiently" else 1
+TIME_OUT = {"renews-patiently": None, "renews-slowly": 4, "renews-until-time-out": 4}.get(bug, 1)
+# The errors that end a renewal for good.
+FATAL = {
+    "renews-until-error": OSError,
+    "renews-until-time-out": TimeoutError,
+    "renews-until-reset": (ConnectionResetError, BrokenPipeError, ConnectionAbortedError),
+    "renews-until-refused": ConnectionRefusedError,
+    "renews-until-error-reply": ErrorReply,
+}.get(bug, ())
 IF_OWN = "return redis.call('GET', KEYS[1]) == ARGV[1] and redis.call(%s) or 0"
 RELEASE, EXTEND = IF_OWN % "'DEL', KEYS[1]", IF_OWN % "'PEXPIRE', KEYS[1], ARGV[2]"
 if second_bug == ["deletes-any-key"]:
@@ -35,7 +48,7 @@ def exchange(stream, *words):
     stream.flush()
     reply = stream.readline().strip()
     if reply[:1] in ("", "-"):
-        raise OSError(reply)
+        raise (ErrorReply if reply else ConnectionAbortedError)(reply)
     return stream.readline().strip() if reply[0] == "$" and reply != "$-1" else reply
 
 
@@ -100,17 +113,30 @@ def acquire(id, owner, key, ttl, wait):
 
 
 def renew(owner, key, value, ttl):
+    tells_loss = bug in ("renews", "renews-patiently", "renews-until-error")
+
     def is_wanted():
         return held[owner, key] == value and (owner, key) not in released
 
-    while time.sleep(ttl / 3000) or is_wanted():
+    def extend():
+        if bug not in ("renews-by-hash", "renews-until-error-reply"):
+            return redis("EVAL", EXTEND, 1, key, value, ttl)
+        scripts[EXTEND] = scripts.get(EXTEND) or redis("SCRIPT", "LOAD", EXTEND)
+        return redis("EVALSHA", scripts[EXTEND], 1, key, value, ttl)
+
+    left = 40 if bug == "renews-40-times" else math.inf
+    while left > 0 and (time.sleep(ttl / 3000) or is_wanted()):
+        left -= 1
         try:
-            if redis("EVAL", EXTEND, 1, key, value, ttl) != ":1" and is_wanted() and bug != "renews-silently":
+            if extend() != ":1" and is_wanted() and tells_loss:
                 say(lost=key.removeprefix(MARKUP), owner=owner)
                 return
+        except FATAL:
+            return
+        except ErrorReply:
+            scripts.pop(EXTEND, None)
         except OSError:
-            if bug == "renews-until-error":
-                return
+            pass
 
 
 def is_held(owner, key):

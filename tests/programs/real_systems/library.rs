@@ -1,7 +1,7 @@
 //! Tests `fencepost verify` on a library with planted bugs, which talks to a real Redis.
 
 use super::{TOO_FEW_RUNS, unwrapped};
-use crate::support::{TempProject, succeed};
+use crate::support::{TempProject, sample, succeed};
 use serde_json::Value;
 use std::io::{BufRead, BufReader};
 use std::process::{Command, Stdio};
@@ -242,6 +242,44 @@ fn each_cause_has_its_name() {
         );
         names.sort_unstable();
         assert_eq!(names, expected, "{bug} {keys}");
+    }
+}
+
+/// A library that never reports a loss, with a file that accepts that. A durable server keeps its keys in a restart,
+/// but two restarts can cost two renewals in a row.
+fn silent_library(bug: &str, is_durable: bool) -> TempProject {
+    let tolerates =
+        if is_durable { "tolerates = ['kill']\naccept.'two-holders/server-crash' = 'known'" } else { "" };
+    let project =
+        library(bug, &format!("format = 3\n{tolerates}\naccept.'two-holders/never-told' = 'known'"));
+    if is_durable {
+        let synced =
+            project.read("systems/lock.toml").replace("--hz", "--appendonly yes --appendfsync always --hz");
+        project.write("systems/lock.toml", synced);
+    }
+    project
+}
+
+#[test]
+#[ignore = "needs tracing, python3, redis-server"]
+fn an_accepted_finding_hides_no_way_for_a_renewal_to_end() {
+    let bugs = [
+        ("renews-until-time-out", false, "two-holders/renewal-stopped"),
+        ("renews-until-reset", false, "two-holders/renewal-stopped"),
+        ("renews-until-refused", true, "two-holders/renewal-stopped"),
+        ("renews-until-error-reply", true, "two-holders/renewal-stopped"),
+        ("renews-40-times", false, "two-holders/lease-ran-out"),
+    ];
+    for (bug, is_durable, name) in sample(bugs.len(), bugs) {
+        silent_library(bug, is_durable).run(&format!("{VERIFY} --first")).expect(1, &[name]);
+    }
+}
+
+#[test]
+#[ignore = "needs --long, tracing, python3, redis-server"]
+fn a_renewal_that_goes_on_after_each_failure_passes() {
+    for (design, is_durable) in [("renews-slowly", false), ("renews-by-hash", true)] {
+        silent_library(design, is_durable).run(VERIFY).expect(0, &["HELD"]);
     }
 }
 

@@ -98,7 +98,7 @@ fn returns(run: &RunResult) -> impl Iterator<Item = (OpTag, Outcome)> {
 }
 
 /// The time from the first grant to the holder's next command.
-fn first_renewal(run: &RunResult) -> Option<Span> {
+pub(super) fn first_renewal(run: &RunResult) -> Option<Span> {
     let granted = run
         .history
         .iter()
@@ -113,7 +113,7 @@ fn first_renewal(run: &RunResult) -> Option<Span> {
 
 /// The latest messages of each kind, up to the end of the `last` call of a turn. Of a command that the client repeats,
 /// the last one counts.
-fn places(run: &RunResult, acquire: OpTag, last: Call, per_kind: usize) -> Vec<Place> {
+pub(super) fn places(run: &RunResult, acquire: OpTag, last: Call, per_kind: usize) -> Vec<Place> {
     let client = run.roster.process_of(acquire.owner);
     let mut kinds: BTreeMap<&'static str, (u32, BTreeMap<&str, u32>)> = BTreeMap::new();
     for event in &run.history {

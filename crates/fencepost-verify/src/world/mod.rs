@@ -10,6 +10,7 @@ mod frame;
 mod late_release;
 mod protocol;
 mod rehearsal;
+mod renewals;
 mod routine;
 mod targets;
 mod triggers;
@@ -158,6 +159,7 @@ pub(crate) fn routines(
         late_release::routines(subject, lease, &record)?,
         commands::routines(subject, lease, &run),
         commands::in_failed_wait(lease, &failed),
+        renewals::routines(subject, lease, &record(&renewals::rehearsal(lease))?),
     ]
     .concat())
 }

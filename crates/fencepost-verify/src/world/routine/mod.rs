@@ -98,7 +98,7 @@ impl Routine {
     }
 
     /// Adds a fault after the first grant, and this much time to see its effect.
-    fn struck(self, after: u64, fault: FaultAction, longer: Span) -> Routine {
+    pub(super) fn struck(self, after: u64, fault: FaultAction, longer: Span) -> Routine {
         let after = Distribution::constant(percent(self.lease, after));
         let moment = Timing::On { event: TriggerEvent::Acquired, owner: None, nth: 1, after };
         Routine { faults: vec![(moment, fault)], length: self.length + longer, ..self }
