@@ -131,6 +131,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("drift-allowance", 0.into()),
         ("command-timeout", as_timeout(options.span("timeout"))),
     ];
+    // Seen in 4.8.0: the first renewal gets `NOSCRIPT`, and loads its script.
+    settings.extend((renew > Span::ZERO).then(|| ("loads-script", true.into())));
     // The library keeps a pool of idle connections, so no retry of a renewal has to open one.
     settings
         .extend((renew > Span::ZERO).then(|| ("spare-connections", options.number("retryAttempts").into())));

@@ -38,6 +38,8 @@ pub struct RedisLock<E, P> {
     pub(super) silence: Rc<Silence>,
     /// Whether the `spare-connections` have been opened.
     pub(super) has_spares: Rc<Cell<bool>>,
+    /// Whether the script for renewals has been loaded, with `loads-script`.
+    has_script: Rc<Cell<bool>>,
 }
 
 /// The data that a client needs to extend and release a tenure.
@@ -164,6 +166,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             settings: Rc::new(settings),
             silence: Rc::default(),
             has_spares: Rc::default(),
+            has_script: Rc::default(),
         }
     }
 
@@ -299,6 +302,15 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 
     /// Extends the lease to a full `ttl` from now.
     pub(super) async fn extend_lease(&self, held: &TenureState) -> Extended {
+        if self.settings.loads_script && self.settings.renew.is_some() && !self.has_script.get() {
+            // A read stands in for `SCRIPT LOAD`, which changes no key either.
+            let load = |_| Command::Get { key: held.entry.key.clone() };
+            let loaded = self.send_with_retry(Purpose::Extend, self.settings.command_retries, load, || ());
+            if !matches!(Box::pin(loaded).await.reply, Reply::Done(_)) {
+                return Extended::Unreachable;
+            }
+            self.has_script.set(true);
+        }
         let command = |_| held.entry.extend(&self.settings);
         let RetryOutcome { reply, sent_at, .. } =
             self.send_with_retry(Purpose::Extend, self.settings.command_retries, command, || ()).await;

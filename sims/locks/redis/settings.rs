@@ -82,6 +82,9 @@ settings! {
         /// number of further connections that a client with renewal keeps open; TCP repeats a retry on one of
         /// them at longer intervals than the handshake of a new one
         spare_connections: u64 = 0, number(0, 100);
+        /// whether the first renewal of a process has to load its script first; if that request is late, it
+        /// renews nothing
+        loads_script: bool = false;
     }
     adjust RedisSettings::with_ordered_pauses
 }
@@ -157,7 +160,10 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
     );
     Unused::of(settings)
         .idle(!redis.expiry, &of_expiry, "the key has no expiry")
-        .idle_without_renewal(settings, &["loss-notice", "failed-renewal", "spare-connections"])
+        .idle_without_renewal(
+            settings,
+            &["loss-notice", "failed-renewal", "spare-connections", "loads-script"],
+        )
         .idle(
             redis.failed_renewal == FailedRenewal::Stop,
             &["loss-notice"],

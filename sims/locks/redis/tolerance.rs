@@ -43,6 +43,7 @@ pub(crate) fn lease(settings: &RedisSettings, inputs: &ToleranceContext<'_>) -> 
         unchecked_releases: (!settings.checks_owner()).then_some(1 + settings.command_retries),
         retry_pauses: (1..=settings.acquire_retries()).map(|retry| settings.pause_before(retry)).collect(),
         cleans_up: settings.clean_up,
+        renewal_round_trips: 1 + u64::from(settings.loads_script),
         ..LeaseTiming::plain(inputs, settings.command_timeout, settings.retry_max)
     }
 }

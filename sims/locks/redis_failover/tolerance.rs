@@ -18,7 +18,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     // replica is just connecting, that takes a third.
     let trips = if settings.replicas.required_copies().is_some() { 3 } else { 1 };
     let lease = lease(&settings.redis, inputs);
-    let lease = LeaseTiming { acquire_round_trips: trips, renewal_round_trips: trips, ..lease };
+    let renewal_round_trips = lease.renewal_round_trips + trips - 1;
+    let lease = LeaseTiming { acquire_round_trips: trips, renewal_round_trips, ..lease };
     let mut tolerances = lease.tolerances();
     tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Nothing, why));
     tolerances

@@ -99,7 +99,7 @@ fn has_stopped_renewing(scope: &Scope<'_>, tenure: &Tenure, heard: Instant, end:
             && level.max_hold.is_none_or(|limit| heard + level.lease < scope.from + limit)
             && tenure.lapsed.is_some_and(|lapsed| heard < lapsed)
             && health.clock_changed < Some(heard)
-            && health.disturbances_after(heard) > 0
+            && health.disturbances_after(scope.from) > 0
             && health.longest_calm(end, moment, level.recovery) == moment
     })
 }

@@ -143,7 +143,7 @@ impl Scope<'_> {
         if tenure.was_revived {
             Phase::Unknown
         } else if tenure.promised.is_none() && self.state.has_store(tenure.lock) {
-            if has_stopped || self.arrives_expired(tenure) { Phase::Over } else { Phase::Promised }
+            if has_stopped || self.has_stale_votes(tenure) { Phase::Over } else { Phase::Promised }
         } else if tenure.promised.is_some() && tenure.lapsed.is_none_or(|at| at > met) {
             Phase::Promised
         } else if has_stopped || !belief.has_deadline || self.arrives_expired(tenure) {
@@ -155,16 +155,26 @@ impl Scope<'_> {
 
     /// Whether the owner is just being given a lease that has ended, by a lock that leaves that check to the owner.
     pub(super) fn arrives_expired(&self, tenure: &Tenure) -> bool {
+        let has_ended =
+            tenure.lapsed.is_some() && self.passes_on_late_grants() || self.has_stale_votes(tenure);
+        has_ended && tenure.belief.since == Some(self.to)
+    }
+
+    fn passes_on_late_grants(&self) -> bool {
         let rules = self.state.rules();
-        let may_do_so = rules.features.service_level.is_some() && rules.claim(USABLE_LEASE).is_none();
-        // Votes that come far apart may run out without ever forming a grant.
-        let has_ended = tenure.lapsed.is_some() || tenure.promised.is_none() && tenure.has_run_out;
-        may_do_so && tenure.belief.since == Some(self.to) && has_ended
+        rules.features.service_level.is_some() && rules.claim(USABLE_LEASE).is_none()
+    }
+
+    /// Whether such a lock has counted votes that came so far apart that they never formed a grant.
+    fn has_stale_votes(&self, tenure: &Tenure) -> bool {
+        tenure.promised.is_none() && tenure.has_run_out && self.passes_on_late_grants()
     }
 
     /// Whether the tenure was used after its rightful end. An owner that the lock let down is not to blame.
     fn is_late(&self, id: TenureId, tenure: &Tenure, met: Instant) -> bool {
-        let is_victim = matches!(self.evidence, Evidence::Inversion { newer, .. } if *newer == id);
+        // Without a grant, a tenure counts as newer only because its owner heard of it later.
+        let is_victim = matches!(self.evidence, Evidence::Inversion { newer, .. } if *newer == id)
+            && !self.has_stale_votes(tenure);
         matches!(self.phase(tenure, met), Phase::Over | Phase::Unknown)
             && was_in_use(tenure, met)
             && !is_victim

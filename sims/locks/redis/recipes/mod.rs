@@ -32,6 +32,7 @@ const LEFT_OUT: &[&str] = &[
     "late-grant",
     "owner-check",
     "spare-connections",
+    "loads-script",
     "replicas",
 ];
 
