@@ -1,6 +1,7 @@
 //! Tests that whole runs get the right verdict and the right blame.
 
 mod blame;
+mod careless_clients;
 mod detection;
 mod every_key;
 mod excuses;
