@@ -5,6 +5,7 @@ mod earned;
 mod faults;
 mod files;
 mod library;
+mod margins;
 mod presets;
 mod shipped;
 mod verify;
