@@ -143,7 +143,7 @@ impl Scope<'_> {
         if tenure.was_revived {
             Phase::Unknown
         } else if tenure.promised.is_none() && self.state.has_store(tenure.lock) {
-            if has_stopped || self.has_stale_votes(tenure) { Phase::Over } else { Phase::Promised }
+            if has_stopped { Phase::Over } else { Phase::Promised }
         } else if tenure.promised.is_some() && tenure.lapsed.is_none_or(|at| at > met) {
             Phase::Promised
         } else if has_stopped || !belief.has_deadline || self.arrives_expired(tenure) {
@@ -155,9 +155,7 @@ impl Scope<'_> {
 
     /// Whether the owner is just being given a lease that has ended, by a lock that leaves that check to the owner.
     pub(super) fn arrives_expired(&self, tenure: &Tenure) -> bool {
-        let has_ended =
-            tenure.lapsed.is_some() && self.passes_on_late_grants() || self.has_stale_votes(tenure);
-        has_ended && tenure.belief.since == Some(self.to)
+        self.passes_on_late_grants() && tenure.belief.since == Some(self.to) && tenure.lapsed.is_some()
     }
 
     fn passes_on_late_grants(&self) -> bool {
@@ -167,7 +165,7 @@ impl Scope<'_> {
 
     /// Whether such a lock has counted votes that came so far apart that they never formed a grant.
     fn has_stale_votes(&self, tenure: &Tenure) -> bool {
-        tenure.promised.is_none() && tenure.has_run_out && self.passes_on_late_grants()
+        !tenure.was_granted && tenure.has_run_out && self.passes_on_late_grants()
     }
 
     /// Whether the tenure was used after its rightful end. An owner that the lock let down is not to blame.
