@@ -114,12 +114,14 @@ def acquire(id, owner, key, ttl, wait):
 
 def renew(owner, key, value, ttl):
     tells_loss = bug in ("renews", "renews-patiently", "renews-until-error")
+    # These try again at once, on a new connection or with the script loaded again.
+    is_by_hash = bug in ("renews-by-hash", "renews-until-refused", "renews-until-error-reply")
 
     def is_wanted():
         return held[owner, key] == value and (owner, key) not in released
 
     def extend():
-        if bug not in ("renews-by-hash", "renews-until-error-reply"):
+        if not is_by_hash:
             return redis("EVAL", EXTEND, 1, key, value, ttl)
         scripts[EXTEND] = scripts.get(EXTEND) or redis("SCRIPT", "LOAD", EXTEND)
         return redis("EVALSHA", scripts[EXTEND], 1, key, value, ttl)
@@ -127,16 +129,18 @@ def renew(owner, key, value, ttl):
     left = 40 if bug == "renews-40-times" else math.inf
     while left > 0 and (time.sleep(ttl / 3000) or is_wanted()):
         left -= 1
-        try:
-            if extend() != ":1" and is_wanted() and tells_loss:
-                say(lost=key.removeprefix(MARKUP), owner=owner)
+        for _ in range(2 if is_by_hash else 1):
+            try:
+                if extend() != ":1" and is_wanted() and tells_loss:
+                    say(lost=key.removeprefix(MARKUP), owner=owner)
+                    return
+                break
+            except FATAL:
                 return
-        except FATAL:
-            return
-        except ErrorReply:
-            scripts.pop(EXTEND, None)
-        except OSError:
-            pass
+            except ErrorReply:
+                scripts.pop(EXTEND, None)
+            except OSError:
+                pass
 
 
 def is_held(owner, key):

@@ -40,10 +40,11 @@ pub(super) fn routines(subject: &Subject, lease: Span, run: &RunResult) -> Vec<R
             _ => {}
         }
     }
-    // A restart refuses connections, and then causes error replies, such as `NOSCRIPT`.
+    // A restart refuses connections, and then causes error replies, such as `NOSCRIPT`. It comes just before the second
+    // renewal, because the first one loads the scripts.
     if subject.tolerates.is_some() && subject.is_tolerated(FaultKind::Kill) {
         let restart_after = Some(Distribution::constant(percent(lease, 10)));
-        let before = (age.0.saturating_mul(100) / lease.0.max(1)).saturating_sub(2);
+        let before = (age.0.saturating_mul(200) / lease.0.max(1)).saturating_sub(2);
         all.push(hold.struck(before, Fault::Kill { who: all_servers(), restart_after }, Span::ZERO));
     }
     let very_long = Routine::new("very-long-hold", lease, VERY_LONG, VERY_LONG - 200);
