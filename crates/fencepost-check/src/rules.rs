@@ -30,6 +30,9 @@ pub struct Rules {
     /// an expiry, so `bounds` include it.
     #[doc(hidden)]
     pub longest_idle: Span,
+    /// The setting `ttl`, or zero. It can be much longer than the part of the lease on which an owner relies.
+    #[doc(hidden)]
+    pub configured_lease: Span,
     /// The scenario's bound for progress, used if the lock gives none.
     pub progress_bound: Span,
     pub features: Features,
@@ -63,13 +66,17 @@ const TAIL_SLACK: Span = Span::from_secs(1);
 /// message may also need a disk sync.
 pub(crate) const MESSAGES_PER_CALL: u64 = 6;
 
+fn configured_lease(plan: &Plan) -> Span {
+    match plan.variant.settings.get("ttl") {
+        Some(SettingValue::Span(lease)) => *lease,
+        _ => Span::ZERO,
+    }
+}
+
 /// An eighth of the time in which a dead holder loses the lock; zero unless the plan skips idle time.
 fn longest_idle(descriptor: &Descriptor, plan: &Plan) -> Span {
     let bounds = (descriptor.bounds)(&plan.variant.settings);
-    let lease = match plan.variant.settings.get("ttl") {
-        Some(SettingValue::Span(lease)) if plan.format > 4 => *lease,
-        _ => Span::ZERO,
-    };
+    let lease = if plan.format > 4 { configured_lease(plan) } else { Span::ZERO };
     let takeover = bounds.map_or(plan.progress_bound.max(lease), |bounds| bounds.dead_holder);
     if plan.workload.skips_idle { Span(takeover.0 / 8) } else { Span::ZERO }
 }
@@ -163,6 +170,7 @@ impl Rules {
             claims,
             bounds,
             longest_idle,
+            configured_lease: configured_lease(plan),
             // The lease of a dead holder cannot be seen in such servers, so the bound has to include it.
             progress_bound: plan.progress_bound + unseen_lease + further_idle,
             is_real,
@@ -268,6 +276,7 @@ impl Default for Rules {
             site_claims: Vec::new(),
             bounds: None,
             longest_idle: Span::ZERO,
+            configured_lease: Span::ZERO,
             quorum_replicas: 0,
             progress_bound: Span::from_secs(60),
             features: Features::default(),
