@@ -24,6 +24,8 @@ pub(crate) fn lease(settings: &RedisSettings, inputs: &ToleranceContext<'_>) -> 
         pauses: (1..=settings.command_retries).map(|retry| settings.pause_before(retry)).collect(),
         retries_refused: settings.refused_again,
         retransmit: inputs.retransmit,
+        spare_connections: settings.spare_connections,
+        loads_script: settings.loads_script,
     });
     LeaseTiming {
         ttl: settings.key_ttl(),

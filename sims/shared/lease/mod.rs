@@ -124,7 +124,7 @@ impl LeaseTiming {
             uncounted: self.uncounted(hazard),
         };
         vec![
-            tolerance(Hazard::Pause, self.shift_tolerance(ttl)),
+            tolerance(Hazard::Pause, self.pause_tolerance(ttl)),
             tolerance(Hazard::Unreachable, self.unreachable(ttl)),
             tolerance(Hazard::ClockStep, self.step_tolerance(ttl)),
             tolerance(Hazard::Drift, self.drift(ttl)),
@@ -201,6 +201,22 @@ impl LeaseTiming {
     /// expire during the work.
     fn shift_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
         (span(self.slack(ttl)), format!("ttl {ttl} − {} − 1ms", self.longest_unrenewed().1))
+    }
+
+    /// A pause can let the request for a script time out. The renewal then has to wait for a retry.
+    fn pause_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
+        let (limit, arithmetic) = self.shift_tolerance(ttl);
+        let is_at_risk = |it: &&Renewals| it.loads_script && it.request_timeout < self.slack(ttl);
+        let Some(renewals) = self.needed_renewals(ttl).ok().filter(is_at_risk) else {
+            return (limit, arithmetic);
+        };
+        let wait = renewals.wait_after(0, 0).unwrap_or(Span::LONGEST);
+        match self.slack(ttl).saturating_sub(wait) {
+            rest if rest > renewals.request_timeout => {
+                (span(rest), format!("{arithmetic} − {} until the script is asked for again", rounded(wait)))
+            }
+            _ => (span(renewals.request_timeout), "the time-out of the request for the script".to_owned()),
+        }
     }
 
     /// The largest harmless step of a server's clock. Ignores the owner's deadline, which does not prevent
@@ -301,7 +317,12 @@ impl LeaseTiming {
             let why = "the key is there again before anybody is answered";
             return Tolerance::exact(hazard, ToleratedAmount::Everything, why);
         };
-        let (limit, arithmetic) = self.last_renewal(renewals, ttl);
+        let why = "each retry of a renewal takes a pooled connection that has died in the restart";
+        let with_spares = renewals.last_with_dead_spares(self.renewal_window(renewals, ttl));
+        let (limit, arithmetic) = match (self.last_renewal(renewals, ttl), with_spares) {
+            ((limit, _), Some(sooner)) if sooner < limit => (sooner, why.to_owned()),
+            (last, _) => last,
+        };
         Tolerance { hazard, limit: span(limit), arithmetic, uncounted: self.uncounted(Hazard::Unreachable) }
     }
 

@@ -18,6 +18,10 @@ pub(crate) struct Renewals {
     pub retries_refused: bool,
     /// The time until a connection first retransmits a message.
     pub retransmit: Span,
+    /// The number of further open connections, each of which serves one retry.
+    pub spare_connections: u64,
+    /// Whether a renewal is sent only after another request has been answered.
+    pub loads_script: bool,
 }
 
 /// How a connection fails.
@@ -43,14 +47,53 @@ pub(crate) struct Attempts {
 impl Renewals {
     /// A renewal schedule without retries: after a failure, the client waits for the next regular renewal.
     pub fn plain(interval: Span, request_timeout: Span, retransmit: Span) -> Renewals {
-        let (failed, pauses) = (FailedRenewal::Next, Vec::new());
-        Renewals { interval, failed, request_timeout, pauses, retries_refused: false, retransmit }
+        Renewals {
+            interval,
+            failed: FailedRenewal::Next,
+            request_timeout,
+            pauses: Vec::new(),
+            retries_refused: false,
+            retransmit,
+            spare_connections: 0,
+            loads_script: false,
+        }
     }
 
     /// Renewals that are repeated after `pause` until one succeeds.
     pub fn repeated(interval: Span, request_timeout: Span, pause: Span, retransmit: Span) -> Renewals {
-        let (failed, pauses) = (FailedRenewal::Repeat, vec![pause]);
-        Renewals { interval, failed, request_timeout, pauses, retries_refused: true, retransmit }
+        let plain = Renewals::plain(interval, request_timeout, retransmit);
+        Renewals { failed: FailedRenewal::Repeat, pauses: vec![pause], retries_refused: true, ..plain }
+    }
+
+    /// The time from the failure of attempt number `failed` until the next request, if `skipped` further attempts fail at
+    /// once. The first attempt has the number 0. `None` if renewal has ended by then.
+    pub fn wait_after(&self, failed: usize, skipped: usize) -> Option<Span> {
+        let pauses = self.pauses.iter().skip(failed).take(skipped + 1);
+        let retrying = pauses.fold(Span::ZERO, |sum, pause| sum + *pause);
+        match self.failed {
+            _ if failed + skipped < self.pauses.len() => Some(retrying),
+            FailedRenewal::Next => Some(retrying + self.interval),
+            FailedRenewal::Repeat => Some(retrying),
+            FailedRenewal::Stop => None,
+        }
+    }
+
+    /// The longest restart that a renewal survives although each spare connection is dead, and wastes a retry. `None` if
+    /// the spare connections cost no renewal within `window`.
+    pub fn last_with_dead_spares(&self, window: Span) -> Option<Span> {
+        let spares = Some(self.pauses.len().min(self.spare_connections as usize)).filter(|it| *it > 0)?;
+        let (mut sent, mut last) = (Span::ZERO, Span::ZERO);
+        for attempt in 0..=spares {
+            let wait = self.wait_after(attempt, spares - attempt);
+            for after in transmissions(self.retransmit).take_while(|after| *after < self.request_timeout) {
+                if wait.is_none_or(|wait| sent + after + wait > window) {
+                    return Some(last);
+                }
+                last = sent + after;
+            }
+            sent = sent + self.request_timeout + self.pauses.get(attempt).copied().unwrap_or_default();
+        }
+        None
     }
 
     /// Counts the attempts to renew that the client makes during an outage, within `window` after the first
@@ -157,6 +200,8 @@ mod tests {
             pauses: pauses.iter().map(|pause| Span::from_millis(*pause)).collect(),
             retries_refused: true,
             retransmit: Span::from_millis(200),
+            spare_connections: 0,
+            loads_script: false,
         }
     }
 
@@ -180,6 +225,16 @@ mod tests {
     #[test]
     fn a_retry_has_to_open_a_new_connection() {
         assert_eq!(last(&renewals(FailedRenewal::Stop, 2_000, &[1_000]), Outage::Silent), 4_000);
+    }
+
+    /// The third attempt begins after 8 s. It and two more fail within 2 s, so the next renewal comes after 20 s.
+    #[test]
+    fn dead_spare_connections_use_up_the_retries() {
+        let plain = renewals(FailedRenewal::Next, 3_000, &[1_000; 4]);
+        let window = Span::from_millis(19_990);
+        assert_eq!(plain.last_with_dead_spares(window), None);
+        let pooled = Renewals { spare_connections: 4, ..plain };
+        assert_eq!(pooled.last_with_dead_spares(window), Some(Span::from_millis(5_600)));
     }
 
     #[test]
