@@ -12,6 +12,7 @@ use crate::lock_facts::LockFacts;
 use crate::margins::limits::LockLimits;
 use crate::margins::other_harms::FamilyMargin;
 use crate::margins::table::SearchedJob;
+use crate::missing::is_set_to;
 use crate::mistake::MistakeResult;
 use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
@@ -98,6 +99,9 @@ pub struct RowAnswer {
     /// The time after which a client no longer uses the answer to an acquire; `None` if the lock states none.
     #[serde(default)]
     pub request_timeout: Option<Span>,
+    /// Whether a release deletes the key without a check of its owner.
+    #[serde(default)]
+    pub releases_blindly: bool,
     /// The warnings of its preset, and the differences from the library that could hide a harm.
     #[serde(default)]
     pub warnings: Vec<String>,
@@ -143,6 +147,7 @@ impl JobAnswer {
             skipped: FamilyMargin::of_harm(&job.table, job.in_grid(row), Harm::Skipped),
             facts: None,
             request_timeout: request_timeout(job.what_if.catalogue, &row.lock),
+            releases_blindly: is_set_to(&row.lock, "owner-check", false),
             warnings: warnings(&row.lock),
             keeps_data_with_lock: row.keeps_data_with_lock(),
             contradictions: [contradictions(&row.job, job.what_if.catalogue, &row.lock), unsimulated(row)]

@@ -49,7 +49,7 @@ impl ServerLoss {
         let mut worst: Vec<LossRun> = Vec::new();
         for seed in 0..SEEDS {
             // If only a long run shows that the lock stays down, one such run is enough.
-            let may_wait = machines.len() > 1 && worst.iter().all(|run| run.downtime.is_some());
+            let may_wait = worst.iter().all(|run| run.downtime.is_some());
             let runs =
                 machines.iter().map(|server| LossRun::of(what_if, row, (&server.name, seed), may_wait));
             worst.push(runs.collect::<Option<Vec<_>>>()?.into_iter().max_by_key(LossRun::rank)?);

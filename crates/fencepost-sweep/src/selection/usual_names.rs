@@ -5,6 +5,7 @@ use fencepost_scenario::Cure;
 /// Each shipped lock or preset with its other names.
 const USUAL_NAMES: &[(&str, &[&str])] = &[
     ("redis", &["valkey", "setnx"]),
+    ("redis-py", &["valkey-py"]),
     ("redis-failover", &["redis-sentinel", "sentinel"]),
     ("redisson-rlock", &["redisson", "rlock"]),
     ("pg-advisory-lock", &["postgresql", "postgres", "pg", "postgresql-advisory", "advisory-lock"]),
@@ -43,6 +44,10 @@ const WITHOUT_MODEL: &[(&[&str], &str)] = &[
         &["sqlserver", "sql-server", "mssql", "sp-getapplock"],
         "the nearest is `postgresql`, because `sp_getapplock` also belongs to a session or a transaction. SQL Server \
          notices a dead client much sooner, and the printed code does not fit it",
+    ),
+    (
+        &["pg-advisory-xact-lock", "with-advisory-lock"],
+        "take `postgresql`. A lock that ends with the transaction of your writes is its row `+ in transaction`",
     ),
     (
         &["laravel", "withoutoverlapping", "ononeserver"],

@@ -37,7 +37,14 @@ pub(super) fn facts(table: &GridTable, job: &JobAnswer) -> Vec<(&'static str, St
     let has_drift = table.columns.iter().any(|column| column.scenario.id == JobScenario::ClocksDrift.word());
     let drift = has_drift.then(|| format!("drift up to {} %", decimal(LARGEST_DRIFT, 4)));
     let check = if job.obeys_deadline { "a holder checks its lease" } else { "no holder checks its lease" };
-    let facts = [("drift", drift), ("acquires", time_outs(job)), ("holders", Some(check.to_owned()))];
+    let blind = Vec::from_iter(job.named().filter(|row| row.releases_blindly).map(|row| &row.name));
+    let releases = (!blind.is_empty()).then(|| format!("{} can release another holder's lock", list(blind)));
+    let facts = [
+        ("drift", drift),
+        ("acquires", time_outs(job)),
+        ("releases", releases),
+        ("holders", Some(check.to_owned())),
+    ];
     facts.into_iter().filter_map(|(topic, fact)| Some((topic, fact?))).collect()
 }
 

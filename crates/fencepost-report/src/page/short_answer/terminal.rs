@@ -93,7 +93,7 @@ fn comparison(Comparison { table, differences, shared }: &Comparison<'_>, width:
         + causes.iter().map(|it| it.1.len()).max().unwrap_or(0)
         + 2
         <= WIDTH;
-    text += &format!("{}\n", paint(HEAD, "Why they differ, and the run that shows it"));
+    text += &format!("{}\n", paint(HEAD, "Why they differ, with a run to replay from the stored folder"));
     text += &match fits {
         true => two_columns_within("", &causes, WIDTH),
         false => causes.iter().map(|(cause, run)| line(&format!("{cause}; {run}"))).collect(),

@@ -165,7 +165,11 @@ impl FinishedJob<'_> {
                 print(&stored::first_finding(&loaded.rows, &results.not_repeated, &verdict.summary));
             }
             if exit != Exit::Stopped && !storage.is_temporary && !request.is_judged() {
-                print(&format!("\n{}{}\n", story_command(loaded), self.way_to_guard()));
+                print(&format!("\n{}", story_command(loaded)));
+                // Somebody who is still choosing a lock has nothing to guard yet.
+                if args.verbose || !request.compares_locks() || request.guard().is_some() {
+                    print(&format!("{}\n", self.way_to_guard()));
+                }
             }
         }
         reports

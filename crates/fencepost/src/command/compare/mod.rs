@@ -55,7 +55,7 @@ pub(crate) struct CompareArgs {
     ///
     /// - steps: makes several writes, each committed by itself
     ///
-    /// - call: calls an outside service, such as a payment or a mail, and records the call
+    /// - call: calls an outside service, such as a payment, a mail or a message, and records the call
     ///
     /// - tick: a scheduled job that must not run twice for one tick
     ///
