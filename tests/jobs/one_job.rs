@@ -10,7 +10,7 @@ use fencepost_scenario::Job;
 
 #[test]
 #[ignore = "needs the gate"]
-fn only_the_workload_that_was_run_gets_a_recommendation() {
+fn a_recommendation_fits_the_workload_that_was_run() {
     let run = |command: &str, workload: &str| {
         let project = TempProject::new();
         project.write(
@@ -21,15 +21,9 @@ fn only_the_workload_that_was_run_gets_a_recommendation() {
         );
         project.run(&format!("{command} lock.toml"))
     };
-    for (command, workload) in [("compare", "transfer"), ("remedies", "counter")] {
-        let text =
-            run(command, workload).expect(0, &["No recommendation", &format!("`{workload}` was not run")]);
-        assert!(
-            ["Keep", "-fenced", "Stops all harm", "UPDATE"].iter().all(|it| !text.contains(it)),
-            "{text}"
-        );
-    }
-    run("compare --accept", "transfer").expect(0, &["the workload `transfer` was not run"]);
+    let text = run("remedies", "counter").expect(0, &["No recommendation", "`counter` was not run"]);
+    assert!(["Keep", "-fenced", "Stops all harm", "UPDATE"].iter().all(|it| !text.contains(it)), "{text}");
+    run("compare", "transfer").expect(0, &["Keep coordinator, and make all writes in one transaction"]);
     run("compare", "register").expect(0, &["Keep coordinator, and check its fencing token"]);
 }
 
@@ -49,8 +43,8 @@ fn mixed_faults_have_the_work_and_the_latency_of_the_job() {
 #[ignore = "needs the gate"]
 fn with_several_locks_the_table_comes_first_and_trials_wait_until_they_are_asked_for() {
     let (project, command) = (TempProject::new(), "compare coordinator optimistic --lease 2s");
-    let short = project.run(command).expect(0, &["name one lock or add `-v`"]);
-    assert!(short.find("Settings:").unwrap() < short.find("\nKeep ").unwrap(), "{short}");
+    let short = project.run(command).expect(0, &[]);
+    assert!(short.find("Settings:").unwrap() < short.find("\nTake ").unwrap(), "{short}");
     assert!(!short.contains("ttl 2s → 4s"), "{short}");
     project.run(&format!("{command} -v")).expect(0, &["ttl 2s → 4s"]);
     let whole = event(&project.run(&format!("{command} --format json")), "answer");

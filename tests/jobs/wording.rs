@@ -8,8 +8,11 @@ use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-const COMMANDS: [(&str, &str); 2] =
-    [("redis", "compare redis --lease 6s --work 1s"), ("two-locks", "compare PostgreSQL Redisson")];
+const COMMANDS: [(&str, &str); 3] = [
+    ("redis", "compare redis --lease 6s --work 1s"),
+    ("two-locks", "compare PostgreSQL Redisson"),
+    ("call", "compare redis --lease 6s --work 1s --workload call"),
+];
 /// The files of a stored run from which its answer is worded.
 const FILES: [&str; 4] = ["run.json", "runs.jsonl", "search.json", "answer.json"];
 
@@ -56,16 +59,31 @@ fn one_lock_gets_its_margins_and_the_settings_that_widen_them() {
 }
 
 #[test]
-fn two_locks_get_their_fixes_and_outages() {
+fn two_locks_get_their_differences_and_a_choice_for_each_need() {
     assert_says(
         &stored("two-locks"),
         &[
-            "+ version check",
-            "2 h 11 min",
-            "tcp_keepalives_idle 2h → 30s",
-            "idempotency key",
-            "Keep pg-advisory-lock, and write in the lock's own transaction",
-            "renamed lock: stop all old clients",
+            "Fencing protects the data by transaction has no tokens",
+            "the holder's death for 2 h 11 min for 30 s",
+            "pg-advisory-lock: the server notices a dead holder late",
+            "redisson-rlock: a restart forgets the lock",
+            "Take redisson-rlock to avoid double work, and pg-advisory-lock with its own transaction",
+            "With pg-advisory-lock, a failover or restore strikes the data too",
+            "What should you know about the library?",
+        ],
+    );
+}
+
+#[test]
+fn an_outside_call_gets_a_key_and_the_price_of_claiming_first() {
+    assert_says(
+        &stored("call"),
+        &[
+            "redis any crash",
+            "Keep redis, and send the job's id as an idempotency key",
+            "idempotency_key=",
+            "it never calls twice. A job is never done after any crash",
+            "`read-before-lock`",
         ],
     );
 }
@@ -83,7 +101,17 @@ fn the_stored_answers_are_current_and_fit_one_screen() {
         let stored = stored(name);
         assert!(printed.starts_with(&stored), "the stored answer is\n{stored}\nbut today's is\n{printed}");
         let lines = Vec::from_iter(printed.lines());
-        assert!(lines.len() <= 48 && lines.iter().all(|line| line.chars().count() <= 100), "{printed}");
+        // The code of a fix is not prose. The first screen has to hold it whole, below the table and the recommendation.
+        let is_code = |line: &&str| line.starts_with("The code to write");
+        let code = lines
+            .iter()
+            .copied()
+            .skip_while(|line| !is_code(line))
+            .take_while(|line| !line.is_empty())
+            .count();
+        let end_of_code = lines.iter().position(is_code).unwrap_or(0) + code;
+        assert!(end_of_code <= 48 && lines.len() - code <= 48, "{printed}");
+        assert!(lines.iter().all(|line| line.chars().count() <= 100), "{printed}");
         project.run("compare job/lock.toml").expect(0, &["Passed"]);
     }
 }

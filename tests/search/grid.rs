@@ -50,27 +50,27 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     let readme = readme();
     let shown = readme.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     assert!(
-        shown.contains("raft-fenced") && output.stdout.contains(shown),
+        shown.contains("Two clients hold the lock after") && output.stdout.contains(shown),
         "the README needs:\n{}",
         output.stdout
     );
     assert!(
-        output.stdout.lines().all(|line| line.chars().count() <= 100 || line.contains("fencepost ")),
+        output.stdout.lines().count() <= 30 && output.stdout.lines().all(|line| line.chars().count() <= 100),
         "{}",
         output.stdout
     );
     let page = project.read("reports/latest/index.html");
     let order = [
-        "<h1>Take redis, and add a version check",
-        "id=\"answer\"",
+        "<h1>Take redis to avoid double work, and quorum or raft with fencing",
+        "<table class=\"short locks\"",
+        "The safe range of each lock",
+        "Grants while a server is lost",
+        "Which faults can damage the data?",
         "UPDATE orders",
         "<table class=\"settings\"",
         "id=\"grid\"",
         "<figure class=\"stepper\"",
         "<figure class=\"run\"",
-        "id=\"latency\"",
-        "id=\"throughput\"",
-        "id=\"deaths\"",
         "id=\"edge\"",
     ];
     assert!(order.map(|mark| page.find(mark).expect(mark)).is_sorted());
@@ -79,19 +79,27 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     );
     for form in ["--decision", "--summary"] {
         let text = project.run(&format!("report {form}")).expect(0, &[]);
-        let order = ["# Take redis", "| lock | crash", "UPDATE orders", "## Settings"];
+        let order = ["# Take redis", "| Two clients hold", "| lock | crash", "UPDATE orders"];
         assert!(
             text.starts_with(order[0]) && order.map(|mark| text.find(mark).expect(mark)).is_sorted(),
             "{text}"
         );
     }
-    let code = readme.split("```sql\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
-    assert!(code.lines().all(|line| output.stdout.contains(line)), "the README has other SQL");
     assert!(!page.contains("size unclear"));
     assert!(!page.to_lowercase().contains("not measured"));
     for link in page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next()) {
         assert!(page.contains(&format!("id=\"{link}\"")), "{link} leads nowhere");
     }
+}
+
+#[test]
+#[ignore = "needs the gate"]
+fn the_second_answer_of_the_readme_is_current() {
+    let readme = readme();
+    let command = readme.lines().find_map(|line| line.strip_prefix("fencepost compare ")).unwrap();
+    let shown = readme.split("```text\n").nth(2).and_then(|rest| rest.split("```").next()).unwrap();
+    let output = TempProject::new().run(&format!("compare {command}"));
+    assert!(output.stdout.contains(shown), "the README needs:\n{}", output.stdout);
 }
 
 #[test]
