@@ -215,7 +215,13 @@ impl LeaseTiming {
             rest if rest > renewals.request_timeout => {
                 (span(rest), format!("{arithmetic} − {} until the script is asked for again", rounded(wait)))
             }
-            _ => (span(renewals.request_timeout), "the time-out of the request for the script".to_owned()),
+            _ => {
+                let why = format!(
+                    "the time-out of the request for the script − a round trip of {}",
+                    self.round_trip
+                );
+                (span(renewals.request_timeout.saturating_sub(self.round_trip)), why)
+            }
         }
     }
 
@@ -320,7 +326,9 @@ impl LeaseTiming {
         let why = "each retry of a renewal takes a pooled connection that has died in the restart";
         let with_spares = renewals.last_with_dead_spares(self.renewal_window(renewals, ttl));
         let (limit, arithmetic) = match (self.last_renewal(renewals, ttl), with_spares) {
-            ((limit, _), Some(sooner)) if sooner < limit => (sooner, why.to_owned()),
+            ((limit, _), Some(sooner)) if sooner < limit => {
+                (sooner.saturating_sub(self.round_trip), why.to_owned())
+            }
             (last, _) => last,
         };
         Tolerance { hazard, limit: span(limit), arithmetic, uncounted: self.uncounted(Hazard::Unreachable) }
@@ -347,7 +355,10 @@ impl LeaseTiming {
             _ => format!("fails, and the last one in time is sent {} later", rounded(limit)),
         };
         let text = format!("connection {how}: the renewal {every} into the ttl of {ttl} {last}");
-        (limit, text)
+        match renewals.loads_script && limit > Span::ZERO {
+            true => (limit.saturating_sub(self.round_trip), format!("{text} − a round trip for the script")),
+            false => (limit, text),
+        }
     }
 
     /// The number of replies from the store that may be lost in a row without harm.

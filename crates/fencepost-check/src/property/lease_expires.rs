@@ -138,12 +138,11 @@ impl Unused {
         else {
             return;
         };
-        let lease = level.lease.max(rules.configured_lease);
-        let limit = bounds.dead_holder + lease + rules.call_time;
+        let limit = bounds.dead_holder + level.lease.max(rules.configured_lease) + rules.call_time;
         if self.waited <= limit + state.health().clock_error(limit) {
             return;
         }
-        let (lock, owner, since, bound) = (tenure.lock, tenure.owner(), self.since, lease);
+        let (lock, owner, since, bound) = (tenure.lock, tenure.owner(), self.since, level.lease);
         let evidence = match state.death_of(tenure.attempt).is_some_and(|died| died <= since) {
             true => Evidence::DeadHolder { lock, tenure: self.tenure, owner, since, bound },
             false => Evidence::Orphan { lock, tenure: self.tenure, owner, since, bound },

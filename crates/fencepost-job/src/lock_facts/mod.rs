@@ -76,7 +76,8 @@ impl Tokens {
         let uses_lock =
             |row: &&JobRow| row.lock.gate.needs_tokens() || row.lock.gate == Gate::SameTransaction;
         let Some(row) = job.rows.iter().filter(is_own).find(uses_lock) else {
-            let has_tokens = named.lock.features().tokens || named.lock.settings.get("fencing").is_some();
+            let can_have_tokens = named.lock.preset.is_none() && named.lock.settings.get("fencing").is_some();
+            let has_tokens = named.lock.features().tokens || can_have_tokens;
             return if has_tokens { Tokens::Unknown } else { Tokens::None };
         };
         let lock = job.in_grid(row);

@@ -288,6 +288,14 @@ impl<'a> Study<'a> {
             {
                 limit = search.answer(question(resolution.min(breaks / 1_000).max(1)))?.limit;
             }
+            // A small fault can do harm that a larger one does not, so look where the calculation expects it.
+            let expected = limit_of(row).map(|it| it.saturating_add(self.slack(row)));
+            if let Some(expected) =
+                expected.filter(|it| limit.as_ref().and_then(|limit| limit.safe) > Some(*it))
+            {
+                let smaller = Question { sizes: Sizes::up_to(expected), ..question(resolution) };
+                limit = search.answer(smaller)?.limit.or(limit);
+            }
             let measured = match &limit {
                 _ if search.placements() == 0 => MeasuredTolerance::NotTried,
                 None => MeasuredTolerance::Everything { tried },

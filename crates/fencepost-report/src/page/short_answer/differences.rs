@@ -6,7 +6,7 @@ use crate::formatting::{distinct, either, list};
 use crate::grid::margin::plain;
 use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
 use fencepost_job::{FamilyMargin, Fix, JobAnswer, JobScenario, RowAnswer, ServerLoss, Tokens, Tolerated};
-use fencepost_model::{Assumption, Span};
+use fencepost_model::{Assumption, FaultKind, Span};
 use fencepost_sweep::SCENARIO_FOLDER;
 use fencepost_sweep::store::StoredMargin;
 
@@ -29,7 +29,9 @@ impl LockTable<'_> {
             self.faults.iter().filter(|row| !self.is_equal(row)).map(|row| self.of_fault(row)),
         );
         rows.push(self.locks.iter().filter_map(|lock| of_tokens(lock)).collect());
-        rows.push(self.locks.iter().filter_map(|lock| of_server_loss(lock)).collect());
+        let losses = Vec::from_iter(self.locks.iter().filter_map(|lock| of_server_loss(lock)));
+        let is_shared = losses.len() == self.locks.len() && by_cause(&losses).len() == 1;
+        rows.extend(Some(losses).filter(|_| !is_shared));
         rows.push(self.of_dead_holders(table));
         rows.iter().flat_map(|weaknesses| by_cause(weaknesses)).collect()
     }
@@ -153,6 +155,7 @@ fn by_cause(weaknesses: &[Weakness<'_>]) -> Vec<Difference> {
 /// The first assumption that the failing run exceeds, as the cause of two holders.
 fn cause(margin: &StoredMargin) -> &'static str {
     use Assumption::*;
+    let is_pause = margin.fault.as_deref() == Some(FaultKind::Pause.word());
     match margin.exceeded.first() {
         None => "it does not exclude a second holder",
         Some(DurableNodes) => "a restart forgets the lock",
@@ -161,8 +164,10 @@ fn cause(margin: &StoredMargin) -> &'static str {
         Some(BoundedSkew | ClientClocksAgree) => "expiry compares two clocks",
         Some(BoundedDrift) => "a fast clock ends the lease early",
         Some(SessionSurvives) => "the holder outlasts its connection",
-        Some(RenewalsGetThrough) => "renewals fail, and the work goes on",
-        Some(BoundedPause | OwnerObeysDeadline | WorkWithinLease) => "the work outlasts the lease",
+        Some(RenewalsGetThrough) if !is_pause => "renewals fail, and the work goes on",
+        Some(RenewalsGetThrough | BoundedPause | OwnerObeysDeadline | WorkWithinLease) => {
+            "the work outlasts the lease"
+        }
         Some(other) => fault_and_cure(*other).0,
     }
 }
