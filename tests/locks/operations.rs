@@ -219,7 +219,7 @@ fn compare_finds_the_operations_that_take_a_lock_from_its_holder() {
         let what_if = WhatIf { catalogue: &CATALOGUE, runtime: Runtime::best(), stop: &StopFlag::default() };
         let results = OperationResult::of_all(what_if, &JobRow::named(Job::default(), lock));
         assert!(results.len() > 4, "{variant}");
-        for OperationResult { id, effect, safe_way, .. } in results {
+        for OperationResult { id, effect, safe_way, strikes_data, .. } in results {
             let vanishes = ["delete-lock", "flush", "empty-disks", "restore"].contains(&&*id)
                 || id == "empty-disk" && has_votes;
             // Its candidates wait out the lease in any record, also in a restored one.
@@ -228,7 +228,9 @@ fn compare_finds_the_operations_that_take_a_lock_from_its_holder() {
             let is_harmless = effect == OperationEffect::NoHarm;
             assert!(effect < OperationEffect::Unclear || is_harmless && !must_harm, "{variant}: {id}");
             // Nothing but a deletion ends a lock without a lease, once its release was refused.
-            let has_no_cure = id == "refuse-writes" && !has_lease;
+            let stays_stuck = id == "refuse-writes" && !has_lease;
+            // Nor does any procedure bring back the data that was in the lock's database.
+            let has_no_cure = stays_stuck || strikes_data && effect == OperationEffect::Damage;
             assert!(safe_way.is_some() || is_harmless || has_no_cure, "{variant}: {id}");
         }
     }

@@ -50,6 +50,7 @@ fn value(path: &str) -> &'static str {
         (_, "provider") => "'none'",
         (_, "commit") => "'after-release'",
         (_, "workload") => "'flash-sale'",
+        (_, "mistake") => "'read-before-lock'",
         (_, "obeys-deadline") => "true",
         (_, "headroom" | "over") => "'20d'",
         (_, "from") => "'pauses.csv'",

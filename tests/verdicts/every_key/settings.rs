@@ -65,8 +65,11 @@ const LONG_SILENCES: [(SilentClient, &str); 8] = [
     (WAITER, "1000s"),
 ];
 
+/// The fault of the last run. It holds up the replies to acquires for most of the usual lease.
+const LATE_GRANTS: &str = "fault = [{ every = '8s', pause = { who = 'clients', hold = '7500ms' } }]\n";
+
 /// The number of runs in which two configurations must be alike to count as the same.
-const RUNS: usize = MIXED_RUNS + LONG_SILENCES.len();
+const RUNS: usize = MIXED_RUNS + LONG_SILENCES.len() + 1;
 
 /// Settings without an effect that still change the bytes of a run.
 const ONLY_BYTES: [(&str, &str); 1] = [
@@ -157,6 +160,8 @@ fn scenario(lock: &str, run: usize) -> Option<Scenario> {
     let partition;
     let (length, faults, workload) = if run < MIXED_RUNS {
         KINDS_OF_RUNS[run % KINDS_OF_RUNS.len()]
+    } else if run == RUNS - 1 {
+        (90, LATE_GRANTS, "hold = '1ms'\nthink = '1ms'\npatience = '40s'")
     } else {
         let ((who, workload), hold) = LONG_SILENCES[run - MIXED_RUNS];
         partition = format!("[[fault]]\nat = '1s'\npartition = {{ who = '{who}', hold = '{hold}' }}\n");

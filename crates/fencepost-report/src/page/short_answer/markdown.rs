@@ -1,7 +1,7 @@
 //! The short answer at the top of a summary or a decision record.
 
 use super::lock_table::COMPARISON;
-use super::{Code, Comparison, ShortAnswer};
+use super::{Code, Comparison, Part, ShortAnswer};
 use crate::formatting::{inline_code, markdown_sentence as text};
 use crate::grid::short::OUTAGE;
 
@@ -12,10 +12,7 @@ impl ShortAnswer<'_> {
         let mut all = Vec::from_iter(reason.chain(&self.remarks).map(|it| text(it)));
         all.extend(self.markdown_tables(level));
         all.extend(self.markdown_code(level));
-        for part in &self.parts {
-            all.push(format!("{level} {}", part.heading));
-            all.push(two_columns(part.rows.iter().map(|(label, it)| (&**label, it.clone()))));
-        }
+        all.extend(self.parts.iter().flat_map(|part| part.markdown(level)));
         all.extend([format!("{level} Settings"), self.markdown_settings()]);
         all.join("\n\n") + "\n\n"
     }
@@ -58,6 +55,13 @@ impl ShortAnswer<'_> {
         let measured = ["you have measured"].into_iter().chain(self.measured.iter().map(String::as_str));
         lines.extend((!self.measured.is_empty()).then(|| row(measured.chain(["-"]))));
         lines.join("\n")
+    }
+}
+
+impl Part {
+    pub(super) fn markdown(&self, level: &str) -> [String; 2] {
+        let rows = self.rows.iter().map(|(label, it)| (&**label, it.clone()));
+        [format!("{level} {}", self.heading), two_columns(rows)]
     }
 }
 

@@ -3,7 +3,7 @@
 use super::assumed::MISTAKES;
 use super::choice::against_safe_row;
 use super::lock_table::server_loss;
-use super::{ShortAnswer, fixes, operations, picks};
+use super::{LIMITS, ShortAnswer, fixes, operations, picks};
 use crate::formatting::{distinct, either, list, markdown_sentence as text};
 use crate::grid::margin::tolerated;
 use fencepost_job::{Choice, GuardedHarm, JobAnswer, Pick, RowAnswer, Tolerated};
@@ -21,6 +21,7 @@ impl ShortAnswer<'_> {
         all.extend(self.remarks.iter().map(|it| text(it)));
         all.push("## Considered options".to_owned());
         all.extend(self.markdown_tables("###"));
+        all.extend(self.parts.iter().filter(|it| it.heading == LIMITS).flat_map(|it| it.markdown("###")));
         all.extend(["## Decision".to_owned(), text(&format!("{}. {}", verdict.headline, verdict.reason))]);
         all.extend(self.markdown_code("###"));
         all.extend(section("## Rejected options", self.rejected(job)));

@@ -269,7 +269,9 @@ mod tests {
             let is_shown =
                 text.contains("UPDATE orders SET") || text.contains("ON CONFLICT (job) DO NOTHING");
             assert_eq!(is_shown, *word != "none" && !gate.is_flawed(), "{text}");
-            assert!(text.lines().all(|line| line.chars().count() <= TEXT), "{text}");
+            // Code is indented, and is as wide as in the answer of `compare`.
+            let width = |line: &str| if line.starts_with("    ") { 100 } else { TEXT };
+            assert!(text.lines().all(|line| line.chars().count() <= width(line)), "{text}");
         }
     }
 
