@@ -1,9 +1,8 @@
 //! The kinds of job that people put under a lock, each with its harm and its fixes.
 
-use crate::changes::fixes::Fix;
-use crate::rows::JobRow;
+use crate::fix::Fix;
 use fencepost_model::Gate;
-use fencepost_sweep::Refused;
+use fencepost_scenario::{Job, Variant};
 use serde::{Deserialize, Serialize};
 
 fencepost_model::named! {
@@ -65,13 +64,13 @@ impl JobKind {
         KindFacts { workloads, harm, fixes }
     }
 
-    pub fn of_row(row: &JobRow) -> JobKind {
-        let Some(name) = row.job.workload.or(row.lock.is_semaphore().then_some("pool")) else {
-            return JobKind::Row.with_provider(row.lock.provider);
+    pub fn of_job(job: &Job, lock: &Variant) -> JobKind {
+        let Some(name) = job.workload.or(lock.is_semaphore().then_some("pool")) else {
+            return JobKind::Row.with_provider(lock.provider);
         };
         let mut kinds = JobKind::ALL.iter().map(|(kind, ..)| *kind);
         let kind = kinds.find(|kind| kind.word() == name || kind.facts().workloads.contains(&name));
-        kind.unwrap_or_default().with_provider(row.lock.provider)
+        kind.unwrap_or_default().with_provider(lock.provider)
     }
 
     fn with_provider(self, provider: Option<Gate>) -> JobKind {
@@ -84,40 +83,3 @@ impl JobKind {
     }
 }
 
-/// Refuses a kind of job that one of these locks cannot do.
-pub(crate) fn check_kinds(rows: &[JobRow]) -> Result<(), Refused> {
-    let differs = |row: &&JobRow| row.kind().has_data() != rows[0].kind().has_data();
-    if let Some(other) = rows.iter().find(differs) {
-        let message = format!("`{}` and `{}` cannot do the same job", rows[0].lock.name, other.lock.name);
-        return Err(Refused::bad(message, "compare a semaphore only with other semaphores"));
-    }
-    rows.iter().try_for_each(|row| {
-        let Some((why, help)) = misfit(row) else { return Ok(()) };
-        let (name, workload) = (&row.lock.name, row.job.workload.unwrap_or("row"));
-        Err(Refused::bad(format!("`{name}` cannot run the workload `{workload}`: {why}"), help))
-    })
-}
-
-/// The reason and the help; `None` if the row can do its job.
-fn misfit(row: &JobRow) -> Option<(&'static str, &'static str)> {
-    let (kind, lock) = (row.kind(), row.simulated());
-    let is_renewed = lock.renewal().is_some() || lock.features().keep_alive;
-    Some(match kind {
-        JobKind::Pool if !lock.is_semaphore() => {
-            ("it is not a semaphore", "`fencepost list locks` shows the semaphores")
-        }
-        _ if lock.is_semaphore() && kind != JobKind::Pool => (
-            "a semaphore admits several holders",
-            "use the workload `pool`, or name the mutex of the same store",
-        ),
-        JobKind::Leader if lock.lease().is_some() && !is_renewed => (
-            "its lease is not renewed, so no leader lasts",
-            "add `--renew`, or name a lock that renews its lease",
-        ),
-        JobKind::Steps if lock.gate == Gate::SameTransaction => (
-            "only single writes are simulated in the lock's own transaction",
-            "write `gate = \"if-version\"` and `commit = \"before-release\"`",
-        ),
-        _ => (lock.misfit(row.use_case())?.1, "remove that key, or take the lock without its fix"),
-    })
-}

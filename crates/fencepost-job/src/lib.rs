@@ -5,7 +5,7 @@
 //! | module | contents |
 //! | --- | --- |
 //! | `request.rs`, `rows.rs`, `file/` | the question: a job and its locks, from the command line or a job file |
-//! | `kind.rs` | the kinds of job, each with its harm and its fixes |
+//! | `kind.rs`, `fix.rs`, `misfit.rs` | the kinds of job, each with its harm, its fixes, and the locks that cannot do it |
 //! | `scenarios/` | the only writer of a job's scenarios |
 //! | `margins/` | the faults that a lock tolerates |
 //! | `changes/`, `trials/` | the settings and cures that a user could take, and the runs that confirm one |
@@ -19,10 +19,12 @@ mod answer;
 mod changes;
 mod compat;
 pub mod file;
+mod fix;
 pub mod guard;
 mod kind;
 mod lock_facts;
 mod margins;
+mod misfit;
 mod missing;
 mod mistake;
 mod mixed;
@@ -39,7 +41,7 @@ pub use answer::choice::{Choice, Objection, is_for_production};
 pub use answer::headroom::FaultHeadroom;
 pub use answer::picks::{Pick, Picks, Rule};
 pub use answer::{JobAnswer, RowAnswer};
-pub use changes::fixes::Fix;
+pub use fix::Fix;
 pub use kind::JobKind;
 pub use lock_facts::{AcquireCost, LockFacts, ServerLoss, Tokens};
 pub use margins::hazard::HazardFacts;
@@ -86,7 +88,7 @@ pub fn answer(
 ) -> Result<JobAnswer, ReplayError> {
     let on_run = |event: &RunEvent| on_event(JobEvent::RandomRuns(event));
     let on_search = |done, of| on_event(JobEvent::Searches { done, of });
-    let job = SearchedJob::search(request, bench, &on_run, &on_search)?;
+    let job = SearchedJob::search(&request.rows, &request.rows_with_two_holders(), bench, &on_run, &on_search)?;
     let mut answer = JobAnswer::of_table(request, &job);
     if answer.compares_locks {
         answer.add_facts(&job);

@@ -1,6 +1,6 @@
 //! The rows of a comparison: the locks that the user has named, each followed by its cures.
 
-use crate::changes::fixes::Fix;
+use crate::fix::Fix;
 use crate::kind::JobKind;
 use crate::missing::{is_set_to, span_of};
 use fencepost_model::{Gate, Span, UseCase};
@@ -50,7 +50,7 @@ impl JobRow {
     }
 
     pub fn kind(&self) -> JobKind {
-        JobKind::of_row(self)
+        JobKind::of_job(&self.job, &self.lock)
     }
 
     /// The name of the workload in its scenarios.

@@ -5,7 +5,7 @@ pub(crate) mod further_runs;
 pub(crate) mod headroom;
 pub(crate) mod picks;
 
-use crate::changes::fixes::Fix;
+use crate::fix::Fix;
 use crate::guard::GuardResult;
 use crate::kind::JobKind;
 use crate::lock_facts::LockFacts;

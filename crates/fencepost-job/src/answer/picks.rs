@@ -1,7 +1,7 @@
 //! The rules that pick the best rows for each need. No rule looks at the order of the rows.
 
 use super::{JobAnswer, RowAnswer};
-use crate::changes::fixes::Fix;
+use crate::fix::Fix;
 use crate::lock_facts::LockFacts;
 use crate::margins::what_if::Tolerated;
 use fencepost_explore::grid::{GridLock, GridTable, Harm, Outage};

@@ -1,7 +1,7 @@
 //! The changes to a program that keep a second holder from the data.
 
 use super::SuggestedChange;
-use super::fixes::Fix;
+use crate::fix::Fix;
 use crate::rows::JobRow;
 use fencepost_model::{Commit, Gate};
 use fencepost_scenario::{Advice, Cure, Variant, Vocabulary};

@@ -1,69 +1,18 @@
-//! The changes to a program, or to its lock, that `compare` runs and may recommend.
+//! Applies each fix to a row.
 
 use super::{changed_lock, switches};
+use crate::fix::Fix;
 use crate::kind::JobKind;
 use crate::missing::span_of;
 use crate::rows::JobRow;
 use crate::scenarios::times::{whole_seconds, work_under};
 use fencepost_model::{Commit, Gate, Span};
 use fencepost_scenario::{Adjustment, Cure, Job, Variant, Vocabulary};
-use serde::{Deserialize, Serialize};
 
 /// A lock that gets an expiry has at least this lease.
 const LEAST_LEASE: Span = Span::from_secs(30);
 
-fencepost_model::named! {
-    /// A change that a user can make. Its word is its label in the table, and its meaning is the advice.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-    #[serde(rename_all = "kebab-case")]
-    pub enum Fix {
-        /// give the lock an expiry
-        Expiry = "expiry",
-        /// commit before you release the lock
-        CommitFirst = "commit first",
-        /// write in the lock's own transaction
-        InTransaction = "in transaction",
-        /// check its fencing token in reads and writes
-        Fence = "fencing",
-        /// add a version check to the write
-        VersionCheck = "version check",
-        /// add a unique index
-        UniqueIndex = "unique index",
-        /// make all writes in one transaction, with a version check
-        OneTransaction = "one transaction",
-        /// give each step a unique key, so that the next holder can finish the job
-        ResumableSteps = "resumable steps",
-        /// send the job's id as an idempotency key, with a version check on the record of the call
-        IdempotencyKey = "idempotency key",
-        /// claim the job with a version check before you call
-        ClaimFirst = "claim first",
-        /// insert a unique key for each tick, in the transaction that does the work
-        TickKey = "key per tick",
-        /// keep the lock for a while after short work
-        HoldAtLeast = "lockAtLeastFor",
-        /// stop leading as soon as the lock reports a loss
-        StopWhenTold = "stop when told",
-        /// make the standby synchronous
-        SyncStandby = "sync standby",
-    }
-}
-
 impl Fix {
-    /// The same change as a cure that a name such as `raft-fenced` can have.
-    pub const fn cure(self) -> Option<Cure> {
-        match self {
-            Fix::InTransaction => Some(Cure::SameTransaction),
-            Fix::Fence => Some(Cure::Fence),
-            Fix::VersionCheck => Some(Cure::VersionCheck),
-            _ => None,
-        }
-    }
-
-    pub fn of_gate(gate: Gate) -> Option<Fix> {
-        let cure = Cure::of_gate(gate)?;
-        Fix::ALL.iter().map(|(fix, ..)| *fix).find(|fix| fix.cure() == Some(cure))
-    }
-
     /// The fix of its kind that guards this row's data; `None` if it has none.
     pub(crate) fn guarding(row: &JobRow) -> Option<Fix> {
         let (lock, workload) = (&row.lock, row.workload());

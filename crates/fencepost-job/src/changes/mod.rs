@@ -4,7 +4,7 @@
 
 pub(crate) mod candidates;
 pub(crate) mod cures;
-pub(crate) mod fixes;
+mod fixes;
 pub(crate) mod steps;
 
 use fencepost_model::{Commit, Gate, Hazard, SettingKind, SettingSpec, SettingValue, Span, VERSION};

@@ -2,7 +2,6 @@
 
 use super::limits::GuardedHarm;
 use super::what_if::{Tolerated, WhatIf};
-use crate::request::Request;
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::{
@@ -38,9 +37,10 @@ pub struct SearchedJob<'a> {
 }
 
 impl<'a> SearchedJob<'a> {
-    /// `on_search` gets the numbers of finished searches and of all.
+    /// The rows named in `with_two_holders` get that margin too. `on_search` gets the numbers of finished searches and of all.
     pub fn search(
-        request: &'a Request,
+        rows: &'a [JobRow],
+        with_two_holders: &[String],
         bench: Workbench<'a>,
         on_run: &dyn Fn(&RunEvent),
         on_search: &(dyn Fn(u64, u64) + Sync),
@@ -54,9 +54,8 @@ impl<'a> SearchedJob<'a> {
             on_run(event);
         });
         let mut search = GridSearchOptions::new(options.threads(), options.runtime);
-        let with_two_holders = request.rows_with_two_holders();
         search.monitor = monitor;
-        search.with_two_holders = &with_two_holders;
+        search.with_two_holders = with_two_holders;
         let worst = search_rows(catalogue, selection, search, stop, Some(store), on_search)?;
 
         let mut stored = StoredSweep::open(&store.dir)?;
@@ -73,7 +72,7 @@ impl<'a> SearchedJob<'a> {
         let grid = Grid::of(&stored.head, &counted.rows, harms);
         let table = grid.main_table().expect("a job has scenarios").clone();
         let what_if = WhatIf { catalogue, runtime: options.runtime, stop };
-        Ok(SearchedJob { what_if, rows: &request.rows, table, worst, threads: options.threads() })
+        Ok(SearchedJob { what_if, rows, table, worst, threads: options.threads() })
     }
 
     pub(crate) fn in_grid(&self, row: &JobRow) -> &GridLock {
