@@ -6,7 +6,7 @@ use fencepost_sweep::Harm;
 use serde_json::Value;
 
 pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
-    let difference = match (setting.question, axis(setting)) {
+    let difference = match (setting.question, axis(setting).filter(|_| setting.is_plain())) {
         (0, _) => renamed(setting, answer),
         (1, _) => widened(setting, answer),
         (4..8, Some(axis)) => by_margin(setting, answer, axis),
@@ -58,6 +58,13 @@ fn renamed(setting: &Setting, answer: &Answer) -> Option<String> {
     let other = Answer::of("z", &second);
     (is_kinder(&other, answer) || is_kinder(answer, &other))
         .then(|| format!("as the second variant of z.toml, it gets {other:?}"))
+}
+
+/// The way in which two seeds of the search disagree; `None` if they do not.
+pub fn with_other_seed(setting: &Setting) -> Option<String> {
+    let [one, other] =
+        [0, 1].map(|search_seed| Answer::of("drawn", &Setting { search_seed, ..setting.clone() }.text()));
+    (is_kinder(&one, &other) || is_kinder(&other, &one)).then(|| format!("{one:?}, but {other:?}"))
 }
 
 fn widened(setting: &Setting, answer: &Answer) -> Option<String> {

@@ -5,7 +5,7 @@ use super::setting::{Column, Network, Renewal, Setting};
 use fencepost_sweep::Harm;
 
 pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
-    let Some(setting) = &as_row(setting) else { return Vec::new() };
+    let Some(setting) = &as_row(setting).filter(Setting::is_plain) else { return Vec::new() };
     let mut flaws = Vec::new();
     if let Some(harm) = certain(setting) {
         flaws.extend(answer.misses(harm).map(|flaw| (flaw, format!("arithmetic gives {harm:?}"))));

@@ -18,16 +18,20 @@ use answer::{Answer, Flaw};
 use fencepost_sweep::{each_in_parallel, threads};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
-use setting::{Column, Setting, settings};
+use setting::{Column, Setting, settings, wider_settings};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Check = fn(&Setting, &Answer) -> Vec<(Flaw, String)>;
 
 const CHECKS: [Check; 3] = [arithmetic::check, plain_runs::check, agreement::check];
 
+/// The seeds from this one on draw `wider_settings`. Those below keep the settings that the gate has always had.
+const FIRST_WIDE_SEED: u64 = 7;
+
 fn drawn(seed: u64, number: u64) -> Setting {
     let config = Config { rng_seed: RngSeed::Fixed(seed << 32 | number), ..Config::default() };
-    settings().new_tree(&mut TestRunner::new(config)).unwrap().current()
+    let strategy = if seed < FIRST_WIDE_SEED { settings().boxed() } else { wider_settings().boxed() };
+    strategy.new_tree(&mut TestRunner::new(config)).unwrap().current()
 }
 
 fn flaws(setting: &Setting, checks: &[Check]) -> Vec<(Flaw, String)> {
@@ -78,6 +82,12 @@ fn the_grid_is_right_for_a_sample_of_drawn_settings() {
     audit(1, 8, |_| true, |it| flaws(it, &CHECKS));
 }
 
+#[test]
+#[ignore = "needs the gate"]
+fn the_grid_is_right_for_other_jobs_and_for_two_kinds_of_fault() {
+    audit(FIRST_WIDE_SEED, 16, |it| !it.is_plain(), |it| flaws(it, &CHECKS));
+}
+
 /// A search with times of its own goes wrong here first. The longest leases are left to the long sweep, for their cost.
 #[test]
 #[ignore = "needs the gate"]
@@ -105,6 +115,20 @@ fn the_count_is_right_for_repeated_faults_of_redlock() {
 fn the_grid_is_right_for_new_settings() {
     let seed = env_number("AUDIT_SEED").expect("AUDIT_SEED names the seed");
     audit(seed, 150, |_| true, |it| flaws(it, &CHECKS));
+}
+
+/// Unlike a wrong answer, a few differences are to be expected, because the attack draws its runs.
+#[test]
+#[ignore = "needs --long"]
+fn two_seeds_of_the_search_agree_for_nearly_all_settings() {
+    let seed = env_number("AUDIT_SEED").unwrap_or(FIRST_WIDE_SEED + 1);
+    let differences = each_in_parallel(&Vec::from_iter(0..100), threads(None), |number| {
+        let why = agreement::with_other_seed(&drawn(seed, *number))?;
+        println!("# {seed}/{number}: {why}");
+        Some(number.to_string())
+    });
+    let differences = Vec::from_iter(differences.into_iter().flatten());
+    assert!(differences.len() <= 3, "{} of 100 settings differ: {differences:?}", differences.len());
 }
 
 #[test]

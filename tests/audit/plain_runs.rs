@@ -41,7 +41,12 @@ fn check_margins(setting: &Setting, same: &[Margin]) -> Vec<(Flaw, String)> {
         Some(Safe::From(safe)) => (safe * (1.0 + TOLERANCE), safe * 1.5),
         _ => return flaws,
     };
-    let on_safe_side = Setting { size, ..setting.clone() };
+    let on_safe_side = match setting.second {
+        Some((column, _)) if column.kind() == Some(fault) => {
+            Setting { second: Some((column, size)), ..setting.clone() }
+        }
+        _ => Setting { size, ..setting.clone() },
+    };
     flaws.extend(first_flaw(&on_safe_side, Some((fault, *count)), judge(Flaw::MarginTooLarge)));
     flaws
 }
@@ -50,6 +55,7 @@ fn corners(setting: &Setting) -> Vec<Setting> {
     let [whole, least, most]: [fn(Range) -> Range; 3] = [|it| it, |it| (it.0, it.0), |it| (it.1, it.1)];
     let corner = |[size, work, latency]: [fn(Range) -> Range; 3]| Setting {
         size: size(setting.size),
+        second: setting.second.map(|(column, sizes)| (column, size(sizes))),
         work: work(setting.work),
         latency: setting.latency.map(latency),
         ..setting.clone()
@@ -84,9 +90,10 @@ fn first_flaw(
             plan.faults
                 .retain(|it| it.what.word() != kind || (first..first + count).contains(&nth.next().unwrap()));
         }
-        if corner.column == Column::Crash {
+        let mut faults = [(corner.column, corner.size)].into_iter().chain(corner.second);
+        if let Some((_, (_, longest))) = faults.find(|(column, _)| *column == Column::Crash) {
             // The end of a run restarts every server, which would make a late crash shorter than its size.
-            plan.length.0 += (corner.size.1 * 1e9) as u64;
+            plan.length.0 += (longest * 1e9) as u64;
         }
         let run = run_plan(&plan);
         steps += run.steps;

@@ -71,6 +71,36 @@ pub struct Setting {
     pub length: f64,
     /// Chooses the second question that is asked about this setting.
     pub question: usize,
+    /// `None` for a job that updates one row.
+    #[serde(default)]
+    pub job: Option<OtherJob>,
+    /// A fault of another kind beside that of `column`, with its sizes.
+    #[serde(default)]
+    pub second: Option<(Column, Range)>,
+    #[serde(default)]
+    pub search_seed: u64,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
+pub enum OtherJob {
+    Create,
+    Steps,
+    Call,
+    Repeatable,
+    Leader,
+}
+
+impl Column {
+    /// The kind of its fault, if that has a size and strikes at a time.
+    pub fn kind(self) -> Option<&'static str> {
+        match self {
+            Column::Partition | Column::Renewal | Column::Split => Some("partition"),
+            Column::Pause | Column::PauseLeader => Some("pause"),
+            Column::Crash => Some("power-cut"),
+            Column::SkewServer => Some("jump"),
+            Column::CrashHolder | Column::SkewClients | Column::Lag => None,
+        }
+    }
 }
 
 fn leases() -> impl Strategy<Value = f64> {
@@ -116,6 +146,9 @@ prop_compose! {
             size: (0.0, 0.0),
             length: 0.0,
             has_long_tail: false,
+            job: None,
+            second: None,
+            search_seed: 0,
         };
         let largest = factor * setting.spare().max(lease / 10.0);
         setting.size = (largest * least, largest);
@@ -133,6 +166,31 @@ pub fn settings() -> impl Strategy<Value = Setting> {
     })
 }
 
+/// The same settings, of which some get another kind of job, work for several leases, or a second kind of fault.
+pub fn wider_settings() -> impl Strategy<Value = Setting> {
+    use OtherJob::*;
+    let job = proptest::option::weighted(0.3, select(vec![Create, Steps, Call, Repeatable, Leader]));
+    let leases_of_work = proptest::option::weighted(0.4, 1.5..4.0);
+    let others = vec![Column::Pause, Column::Renewal, Column::Crash, Column::SkewServer];
+    let second = proptest::option::weighted(0.25, (select(others), 0.1..0.8));
+    (settings(), job, leases_of_work, second).prop_map(|(mut setting, job, leases_of_work, second)| {
+        let is_renewed = setting.renewal != Renewal::Never && !setting.is_preset();
+        setting.job = job.filter(|job| !setting.checks_versions && (*job != Leader || is_renewed));
+        if let Some(leases) = leases_of_work.filter(|_| is_renewed) {
+            let work = setting.lease * leases;
+            setting.length += 2.0 * (work - setting.work.1);
+            setting.work = (work * setting.work.0 / setting.work.1, work);
+        }
+        let differs = |(column, _): &(Column, f64)| {
+            setting.column.kind().is_some() && setting.column.kind() != column.kind()
+        };
+        let spare = setting.spare().max(setting.lease / 10.0);
+        setting.second =
+            second.filter(differs).map(|(column, share)| (column, (spare * share / 10.0, spare * share)));
+        setting
+    })
+}
+
 pub fn time(seconds: f64) -> String {
     format!("'{}us'", (seconds * 1e6).round())
 }
@@ -142,6 +200,11 @@ fn range((least, most): Range) -> String {
 }
 
 impl Setting {
+    /// Whether it has one fault, and a job that updates one row. Only then do arithmetic and other commands have an answer.
+    pub fn is_plain(&self) -> bool {
+        self.job.is_none() && self.second.is_none()
+    }
+
     /// The time between two renewals.
     pub fn interval(&self) -> f64 {
         self.lease / self.renewals_per_lease
@@ -166,12 +229,25 @@ impl Setting {
             false => range((least, most)),
         };
         text.extend(self.latency.map(|it| format!("network.latency = {}\n", latency(it))));
+        text.extend((self.search_seed > 0).then(|| format!("search.seed = {}\n", self.search_seed)));
         text += &format!("[workload]\nhold = {}\npatience = {patience}\n", range(self.work));
         text += &format!("obeys-deadline = {obeys_deadline}\n");
         if self.renewal == Renewal::ByHolder {
             text += &format!("extend-every = {}\n", time(self.interval()));
         }
-        format!("{text}[variant.it]\n{}[[fault]]\n{}\n", self.lock_keys(), self.fault())
+        text += match self.job {
+            Some(OtherJob::Create) => "use = 'create'\n",
+            Some(OtherJob::Steps) => "use = 'transfer'\n",
+            Some(OtherJob::Repeatable) => "use = 'repeatable'\n",
+            Some(OtherJob::Leader) => "use = 'leader'\n",
+            Some(OtherJob::Call) | None => "",
+        };
+        text += &format!("[variant.it]\n{}", self.lock_keys());
+        text.extend((self.job == Some(OtherJob::Call)).then_some("provider = 'none'\n"));
+        let second =
+            self.second.map(|(column, size)| Setting { column, size, repeats: false, ..self.clone() });
+        text.extend([self].into_iter().chain(&second).map(|it| format!("[[fault]]\n{}\n", it.fault())));
+        text
     }
 
     fn fault(&self) -> String {

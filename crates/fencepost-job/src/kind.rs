@@ -82,4 +82,3 @@ impl JobKind {
         !matches!(self, JobKind::Repeatable | JobKind::Pool)
     }
 }
-

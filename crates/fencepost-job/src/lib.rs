@@ -88,7 +88,8 @@ pub fn answer(
 ) -> Result<JobAnswer, ReplayError> {
     let on_run = |event: &RunEvent| on_event(JobEvent::RandomRuns(event));
     let on_search = |done, of| on_event(JobEvent::Searches { done, of });
-    let job = SearchedJob::search(&request.rows, &request.rows_with_two_holders(), bench, &on_run, &on_search)?;
+    let job =
+        SearchedJob::search(&request.rows, &request.rows_with_two_holders(), bench, &on_run, &on_search)?;
     let mut answer = JobAnswer::of_table(request, &job);
     if answer.compares_locks {
         answer.add_facts(&job);

@@ -5,8 +5,8 @@ use crate::file::LoadedJob;
 use crate::guard::judge::Guard;
 use crate::guard::writing::{Accept, new_file, with_floors};
 use crate::kind::JobKind;
-use crate::misfit::check_kinds;
 use crate::margins::limits::LockLimits;
+use crate::misfit::check_kinds;
 use crate::rows::{JobRow, untested_workload};
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::{Times, work_under};
@@ -86,6 +86,11 @@ impl Request {
         };
         let source = Source::Locks(file.text.clone());
         rows.iter().all(can_be_recommended).then(|| Request::new(catalogue, rows, Vec::new(), source))
+    }
+
+    /// Multiplies the runs that try to refute each margin.
+    pub fn set_effort(&mut self, effort: Option<u64>) {
+        self.rows.iter_mut().for_each(|row| row.job.effort = effort);
     }
 
     /// A sentence for each named lock whose table may take minutes.

@@ -25,6 +25,8 @@ pub struct Job {
     /// The name of a workload, or one of [`JOB_WORKLOADS`].
     pub workload: Option<&'static str>,
     pub mistake: Option<Mistake>,
+    /// The [effort](crate::SearchSettings::effort) of the search for margins.
+    pub effort: Option<u64>,
 }
 
 /// The names that only a job can have, each with the workload that simulates it.

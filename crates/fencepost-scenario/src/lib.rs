@@ -98,7 +98,7 @@ pub use gc_log::{GcLog, parse_gc_log};
 pub use job::{JOB_WORKLOADS, Job, Mistake};
 pub use parse::parse;
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
-pub use scenario::Scenario;
+pub use scenario::{MOST_EFFORT, Scenario, SearchSettings};
 pub use schema::{advice_schema, schema};
 pub use search::ClaimLimits;
 pub use synonyms::synonyms_of;
@@ -110,7 +110,7 @@ use fencepost_model::{Descriptor, LockKind, Preset, Settings, UnusedSettings, Un
 use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
-pub const SCENARIO_FORMAT: u32 = 6;
+pub const SCENARIO_FORMAT: u32 = 7;
 /// The oldest format of a scenario file that requires every property.
 #[doc(hidden)]
 pub const STRICT_FORMAT: u32 = 3;

@@ -33,6 +33,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     workload::of_variants(&top, &mut variants.valid, &workload, vocabulary, found);
     workload::check_transport(&top, &variants.valid, workload.datagrams, found);
     let budget = world::budget(top.section("budget", found), found);
+    let search = world::search(top.section("search", found), found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);
     let faults = faults::faults(&top, header.length, &targets, workload.datagrams, found);
     let of_file = (header.length, &faults[..]);
@@ -61,6 +62,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
         variants: variants.valid,
         within_claims: header.within.is_some(),
         expect,
+        search,
         digest: digest_of(text),
         follows: None,
         draft: Draft {

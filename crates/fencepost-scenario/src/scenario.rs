@@ -29,6 +29,7 @@ pub struct Scenario {
     /// planted bug may violate a property.
     pub within_claims: bool,
     pub expect: Expectations,
+    pub search: SearchSettings,
     /// A digest of the text. Files with the same digest describe the same runs.
     pub digest: u64,
     /// The value of the key `follows`; `None` if the file has none. The text has that variant written out.
@@ -40,6 +41,19 @@ pub struct Scenario {
     pub(crate) format: u64,
     pub(crate) run_key_lines: RunKeyLines,
     pub(crate) text: String,
+}
+
+/// The largest value of [`SearchSettings::effort`].
+pub const MOST_EFFORT: u64 = 1_000;
+
+/// The table `[search]`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct SearchSettings {
+    /// The runs that try to refute each answer, as a multiple of the default.
+    pub effort: u64,
+    /// Chooses the random values of the search.
+    pub seed: u64,
 }
 
 impl Scenario {

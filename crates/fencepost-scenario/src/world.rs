@@ -1,7 +1,7 @@
 //! Reads the top-level keys and the sections for network, disks, clocks and budget.
 
-use crate::Diagnostics;
 use crate::section::Section;
+use crate::{Diagnostics, SearchSettings};
 use fencepost_model::{Budget, DiskPlan, Distribution, NetworkPlan, Span};
 use std::ops::Range;
 
@@ -41,6 +41,14 @@ pub(crate) fn budget(section: Option<Section<'_>>, errors: &mut Diagnostics) -> 
     set(&mut budget.steps, section.count("steps", errors));
     set(&mut budget.bytes, section.count("bytes", errors));
     budget
+}
+
+pub(crate) fn search(section: Option<Section<'_>>, errors: &mut Diagnostics) -> SearchSettings {
+    let mut search = SearchSettings { effort: 1, seed: 0 };
+    let Some(section) = section else { return search };
+    set(&mut search.effort, section.count("effort", errors));
+    set(&mut search.seed, section.count("seed", errors));
+    search
 }
 
 /// Reports a `follows` that is still in the text, because this crate cannot open the other file.

@@ -1,16 +1,16 @@
 //! Settings whose answers are hard to find. Each is a file in this folder, so it does not depend on how the audit draws.
 //!
-//! The audit prints such a file for each setting that it finds wrong.
+//! The audit prints such a file for each setting that it finds wrong. `SEARCH_SEED` gives the search other random values.
 
 use super::agreement;
 use super::answer::{self, Answer, Safe};
 use super::setting::{Column, Setting};
-use crate::support::ROOT;
+use crate::support::{ROOT, env_number};
 use fencepost_sweep::Harm;
 
 fn saved(name: &str) -> Setting {
     let text = std::fs::read_to_string(format!("{ROOT}/tests/audit/regressions/{name}.toml")).unwrap();
-    toml::from_str(&text).unwrap()
+    Setting { search_seed: env_number("SEARCH_SEED").unwrap_or(0), ..toml::from_str(&text).unwrap() }
 }
 
 fn answer(name: &str) -> Answer {

@@ -2,6 +2,10 @@
 
 use super::{assert_none, with};
 use fencepost::{RunEvent, RunRequest, ScenarioIndex, Seeds, Selection, StopFlag, SweepOptions, sweep};
+use fencepost_explore::grid::RowSearch;
+use fencepost_explore::search::SearchTarget;
+use fencepost_explore::tolerance::Search;
+use fencepost_sim::Runtime;
 use fencepost_scenario::keys::{self, QUANTILES};
 use toml::Table;
 
@@ -122,7 +126,7 @@ fn values(path: &str) -> [&'static str; 2] {
         ("fault.at-point.kind", _) => ["'send'", "'deliver'"],
         ("fault.on", _) => ["{ event = 'acquired' }", "{ event = 'released' }"],
         ("fault.at-point", _) => ["{ kind = 'send' }", "{ kind = 'deliver' }"],
-        (_, "format" | "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth") => {
+        (_, "format" | "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth" | "effort" | "seed") => {
             ["1", "2"]
         }
         (_, "title" | "about" | "cure") => ["'one'", "'another'"],
@@ -182,6 +186,11 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
             scenario.expect.accepted_margin
         )
     );
+    if file.contains_key("search") {
+        let (target, stop) = (SearchTarget::new(&catalogue, scenario, "it", Runtime::best()).unwrap(), StopFlag::new());
+        let findings = RowSearch::run(&target, Search::of_scenario(&target, &stop)).findings;
+        result += &format!("{:?}", (findings.runs, findings.virtual_time));
+    }
     let (mut named, options) =
         (Vec::new(), SweepOptions { seeds: Some(Seeds::first(3)), ..SweepOptions::default() });
     sweep(&catalogue, &selection, options, &StopFlag::new(), &mut |event| {

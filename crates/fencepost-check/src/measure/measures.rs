@@ -39,6 +39,9 @@ pub struct Measures {
     /// Unlike the other measurements, these include the final fault-free period. They are not serialised.
     #[serde(skip)]
     pub overruns: super::Overruns,
+    /// The longest time from the beginning or an extension of a belief until its next extension.
+    #[serde(skip)]
+    pub longest_unrenewed: fencepost_model::Span,
 }
 
 /// An acquire that was granted. Stored as `[at, took, owner, under fault]`, because there are many.

@@ -10,7 +10,7 @@ use crate::LockState;
 use crate::property::ExclusiveEffect;
 use fencepost_model::{
     Call, ClientEvent, Event, EventKind, Instant, LockId, OpTag, Outcome, ProcessRole, Refusal,
-    ResourceEvent, Roster,
+    ResourceEvent, Roster, TenureId,
 };
 
 #[derive(Debug)]
@@ -18,6 +18,8 @@ pub struct Meter {
     /// Whether only the acquires and the overruns are measured.
     is_lean: bool,
     measures: Measures,
+    /// The tenure whose belief has last begun or was last extended, and the time of that.
+    last_renewal: Option<(TenureId, Instant)>,
     /// For each lock, the start of the current hand-over: when the holder called release while another owner
     /// was waiting.
     released: Vec<Option<Instant>>,
@@ -40,6 +42,7 @@ impl Meter {
         Meter {
             is_lean: false,
             measures: Measures { owners: owners as u32, ..Measures::default() },
+            last_renewal: None,
             released: vec![None; locks],
             repeating_since: vec![None; roster.owners.len()],
             durations: StateDurations::new(locks),
@@ -56,6 +59,19 @@ impl Meter {
         Meter { is_lean: true, ..Meter::new(roster) }
     }
 
+    fn note_renewal(&mut self, event: &Event) {
+        let EventKind::Client(
+            ClientEvent::BeliefStarted { tenure, .. } | ClientEvent::BeliefExtended { tenure, .. },
+        ) = event.kind
+        else {
+            return;
+        };
+        let before = self.last_renewal.replace((tenure, event.at));
+        if let Some((_, since)) = before.filter(|(same, _)| *same == tenure) {
+            self.measures.longest_unrenewed = self.measures.longest_unrenewed.max(event.at.since(since));
+        }
+    }
+
     /// Processes an event before it is applied to `state`.
     pub fn before(&mut self, event: &Event, state: &LockState) {
         if !self.is_lean && state.calm_tail_start().is_none() {
@@ -67,6 +83,7 @@ impl Meter {
     /// begins.
     pub fn observe(&mut self, event: &Event, state: &LockState) {
         self.measures.overruns.note(event, state);
+        self.note_renewal(event);
         if state.calm_tail_start().is_some() {
             return;
         }

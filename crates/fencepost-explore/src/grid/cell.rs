@@ -215,6 +215,20 @@ impl Cell {
         self.margin_of(self.failures.first()?.harm).or(self.margin.as_ref())
     }
 
+    /// The number of random runs and of those of the search.
+    pub fn all_runs(&self) -> u64 {
+        self.runs + self.searched.unwrap_or(0)
+    }
+
+    /// The number of runs that have not refuted this cell: those on the safe side of its worst margin, or all if nothing
+    /// broke. `None` if the cell calls nothing safe.
+    pub fn survived(&self) -> Option<u64> {
+        match self.worst_margin() {
+            Some((margin, _)) => margin.safe.and(margin.survived),
+            None => (self.verdict() == CellVerdict::Held).then(|| self.all_runs()),
+        }
+    }
+
     /// Whether the random runs and the search agree that this harm does not occur.
     pub fn rules_out(&self, harm: Harm) -> bool {
         self.doubt.is_none() && self.failure(harm).is_none() && !self.not_offered.contains(&harm)

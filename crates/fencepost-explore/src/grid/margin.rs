@@ -1,9 +1,9 @@
 //! Converts the search's answer for a cell to its stored form.
 
 use crate::search::{FoundViolation, SearchTarget};
-use crate::tolerance::{Limit, noise};
+use crate::tolerance::{Limit, noise, size_of};
 use fencepost_model::{Plan, SettingValue, Standing, Verdict};
-use fencepost_sweep::store::StoredMargin;
+use fencepost_sweep::store::{OtherFault, StoredMargin};
 use std::sync::Arc;
 
 /// `found` is the failing run of the limit, without the clients that it does not need.
@@ -22,7 +22,12 @@ pub(super) fn stored_margin(
     if kind == limit.kind {
         margin.safe = limit.safe.filter(|safe| *safe > noise || Some(*safe) > limit.breaks);
         margin.breaks = limit.breaks;
+        margin.survived = Some(limit.survived);
+        margin.approximate = limit.is_approximate && margin.safe.is_some();
     }
+    let others = found.plan.faults.iter().map(|fault| &fault.what).filter(|it| Some(it.kind()) != kind);
+    margin.beside =
+        others.map(|it| OtherFault { fault: it.kind().word().to_owned(), size: size_of(it) }).collect();
     margin.property = limit.property.to_owned();
     if let Standing::Outside(all) = &found.violation.standing {
         margin.exceeded = all.iter().map(|it| it.assumption).collect();

@@ -6,6 +6,7 @@
 
 mod cell;
 mod family;
+mod kin;
 mod margin;
 mod rows;
 mod search;

@@ -1,13 +1,15 @@
 //! Runs the grid's search for each scenario variant, and finds the shortest run for each harm.
 
+use super::kin::{SearchedRow, groups, search_together};
 use super::search::{HarmLimit, RowSearch};
 use super::{Harm, Story};
 use crate::search::{FoundViolation, SearchTarget};
-use crate::tolerance::{SEEDS, Search, TwinRuns, are_twins};
+use crate::tolerance::{SEEDS, Search};
 use fencepost_model::partition::row_digest;
 use fencepost_model::{Plan, Span};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
+use fencepost_sweep::selection::variant_index;
 use fencepost_sweep::store::{Store, StoredMargin, StoredRow, StoredRun, StoredSearch, StoredSweep};
 use fencepost_sweep::{
     Catalogue, FaultRole, Partition, PlanMonitor, Refused, Replayed, SelectedScenario, Selection, StopFlag,
@@ -48,13 +50,8 @@ pub fn search_rows(
     store: Option<&Store>,
     on_progress: &(dyn Fn(u64, u64) + Sync),
 ) -> Result<BTreeMap<usize, WorstRuns>, Refused> {
-    let all = selection.scenarios.iter().flat_map(|chosen| chosen.variants().map(move |it| (chosen, it)));
-    let is_wanted = |(row, (chosen, variant)): &(usize, (&SelectedScenario, &Variant))| {
-        let name = row_digest(&chosen.scenario.id, &variant.name);
-        options.partition.is_none_or(|part| part.takes(name, 0))
-            && !selection.fatal_runs.iter().any(|run| run.row == *row)
-    };
-    let rows: Vec<_> = all.enumerate().filter(is_wanted).collect();
+    let kin = Kin::all(catalogue, selection, options.partition);
+    let total = kin.iter().map(|group| group.rows.len() as u64).sum();
     let mut passed: BTreeMap<usize, BTreeSet<u64>> = BTreeMap::new();
     let mut note = |row: usize, run: &StoredRun| {
         if run.seed < SEEDS && run.broken.is_empty() && run.unclear.is_empty() {
@@ -64,40 +61,39 @@ pub fn search_rows(
     let swept = store.map(|store| StoredSweep::open(&store.dir)?.count_runs_with(&mut note)).transpose()?;
     let threads = options.monitor.map_or(options.threads, |monitor| monitor.threads(options.threads));
     let done = AtomicU64::new(0);
-    let search_row = |(row, (chosen, variant)): &Row<'_>, from_twin: TwinRuns, has_twin: bool| {
-        let target = SearchTarget::new(catalogue, &chosen.scenario, &variant.name, options.runtime)?;
-        let target = target.watched_by(options.monitor);
-        let mut engine = Search::of_scenario(&target, stop);
-        engine.reuse(from_twin);
-        if has_twin && catalogue.is_shipped(variant.descriptor.name) {
-            engine.keep_for_twin();
-        }
-        passed.get(row).into_iter().for_each(|passed| engine.skip_seeds(passed));
-        let mut search = RowSearch::run(&target, engine);
-        let failed = |harm| swept.iter().flat_map(move |it| first_seed_with(harm, &it.rows[*row]));
-        let limits = search.limits(failed);
-        let is_asked = options.with_two_holders.contains(&variant.name);
-        let two_holders = is_asked.then(|| search.two_holders(failed(Harm::Exclusion))?.margin).flatten();
-        let is_whole = !stop.is_raised();
-        on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, rows.len() as u64);
-        let store_in = |store| stored(catalogue, (&search, &limits), &target, &chosen.called, store);
-        let mut stored = store.filter(|_| is_whole).map(store_in).transpose()?;
-        if let Some(stored) = &mut stored {
-            stored.two_holders = two_holders;
-        }
-        let worst = WorstRuns {
-            damage: limits.iter().find(|it| it.harm == Harm::Data).map(|it| it.found.plan.clone()),
-            outage: search.longest_outage.clone(),
+    let search_group = |group: &Kin<'_>| {
+        let target = |variant: &&Variant| {
+            let target = SearchTarget::new(catalogue, &group.chosen.scenario, &variant.name, options.runtime);
+            target.map(|target| target.watched_by(options.monitor))
         };
-        Ok::<_, Refused>((stored.map(|it| (*row, (it, worst))), search.search.into_twin_runs()))
+        let targets: Vec<_> = group.variants.iter().map(target).collect::<Result<_, Refused>>()?;
+        let skip_passed = |variant: &Variant, search: &mut Search<'_>| {
+            let seeds = group.rows.get(&variant.name).and_then(|row| passed.get(row));
+            seeds.into_iter().for_each(|seeds| search.skip_seeds(seeds));
+        };
+        let failed = |variant: &Variant, harm| {
+            let row = swept.as_ref().zip(group.rows.get(&variant.name)).map(|(swept, row)| &swept.rows[*row]);
+            row.and_then(|row| first_seed_with(harm, row)).map_or(0..0, |seed| seed..seed + 1)
+        };
+        let mut results = Vec::new();
+        for (target, searched) in targets.iter().zip(search_together(&targets, stop, skip_passed, failed)) {
+            let Some(row) = group.rows.get(&target.variant.name) else { continue };
+            let SearchedRow { mut search, limits } = searched;
+            let is_asked = options.with_two_holders.contains(&target.variant.name);
+            let seeds = failed(&target.variant, Harm::Exclusion);
+            let two_holders = is_asked.then(|| search.two_holders(seeds)?.margin).flatten();
+            on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, total);
+            let Some(store) = store.filter(|_| !stop.is_raised()) else { continue };
+            let mut stored = stored(catalogue, (&search, &limits), target, &group.chosen.called, store)?;
+            stored.two_holders = two_holders;
+            let damage = limits.iter().find(|it| it.harm == Harm::Data).map(|it| it.found.plan.clone());
+            results.push((*row, (stored, WorstRuns { damage, outage: search.longest_outage })));
+        }
+        Ok(results)
     };
-    let pairs = each_in_parallel(&with_twins(&rows), threads, |(row, plain_twin)| {
-        let (first, runs) = search_row(row, TwinRuns::default(), plain_twin.is_some())?;
-        let second = plain_twin.map(|twin| search_row(twin, runs, false)).transpose()?;
-        Ok([first, second.and_then(|(stored, _)| stored)])
-    });
-    let pairs: Vec<_> = pairs.into_iter().collect::<Result<_, Refused>>()?;
-    let by_row = BTreeMap::from_iter(pairs.into_iter().flatten().flatten());
+    let results = each_in_parallel(&kin, threads, search_group);
+    let results: Vec<_> = results.into_iter().collect::<Result<_, Refused>>()?;
+    let by_row = BTreeMap::from_iter(results.into_iter().flatten());
     let (searches, worst) = by_row.into_iter().map(|(row, (search, worst))| (search, (row, worst))).unzip();
     store.map(|store| store.store_searches(searches)).transpose()?;
     Ok(worst)
@@ -111,22 +107,32 @@ pub struct WorstRuns {
     pub outage: Option<(Span, Arc<Plan>)>,
 }
 
-/// A scenario variant with its number in the selection.
-type Row<'a> = (usize, (&'a SelectedScenario, &'a Variant));
+/// The variants of one scenario that are searched together.
+struct Kin<'a> {
+    chosen: &'a SelectedScenario,
+    variants: Vec<&'a Variant>,
+    /// Those of them that are asked for, each with its number in the selection.
+    rows: BTreeMap<String, usize>,
+}
 
-/// Each row once. A fenced row is paired with its plain twin, which reuses its runs.
-fn with_twins<'r, 'a>(rows: &'r [Row<'a>]) -> Vec<(&'r Row<'a>, Option<&'r Row<'a>>)> {
-    let mut paired = BTreeSet::new();
-    let mut all = Vec::new();
-    for same_scenario in rows.chunk_by(|(_, (one, _)), (_, (next, _))| std::ptr::eq(*one, *next)) {
-        for row @ (_, (chosen, fenced)) in same_scenario {
-            let mut twins =
-                same_scenario.iter().filter(|(_, (_, plain))| are_twins(&chosen.scenario, fenced, plain));
-            all.push((row, twins.find(|(number, _)| paired.insert(*number))));
+impl<'a> Kin<'a> {
+    /// The groups that have a selected row, and belong to this part of the sweep.
+    fn all(catalogue: &Catalogue, selection: &'a Selection, part: Option<Partition>) -> Vec<Kin<'a>> {
+        let (mut all, mut numbers) = (Vec::new(), 0..);
+        for chosen in &selection.scenarios {
+            let mut selected = Vec::from_iter(chosen.variants().map(|it| it.name.clone()).zip(&mut numbers));
+            selected.retain(|(_, row)| selection.fatal_runs.iter().all(|run| run.row != *row));
+            for variants in groups(catalogue, &chosen.scenario) {
+                let is_member = |(name, _): &&(String, usize)| variants.iter().any(|it| it.name == *name);
+                let rows = BTreeMap::from_iter(selected.iter().filter(is_member).cloned());
+                let name = row_digest(&chosen.scenario.id, &variants[0].name);
+                if !rows.is_empty() && part.is_none_or(|part| part.takes(name, 0)) {
+                    all.push(Kin { chosen, variants, rows });
+                }
+            }
         }
+        all
     }
-    all.retain(|((number, _), _)| !paired.contains(number));
-    all
 }
 
 /// The first random run with this harm, if it lies beyond those that the search looks at by itself.
@@ -149,21 +155,25 @@ pub(crate) fn story_plan(
     variant: &str,
     story: Story,
 ) -> Result<Option<Plan>, Refused> {
-    let target = SearchTarget::new(catalogue, scenario, variant, Runtime::best())?;
+    let wanted = &scenario.variants[variant_index(scenario, variant)?].name;
+    let group =
+        groups(catalogue, scenario).into_iter().find(|group| group.iter().any(|it| it.name == *wanted));
+    let group = group.expect("each variant is in a group");
+    let target = |variant: &&Variant| SearchTarget::new(catalogue, scenario, &variant.name, Runtime::best());
+    let targets: Vec<_> = group.iter().map(target).collect::<Result<_, Refused>>()?;
     let stop = StopFlag::new();
-    let mut search = RowSearch::run(&target, Search::of_scenario(&target, &stop));
     let further = scenario.seeds.min(SEEDS)..scenario.seeds.max(SEEDS);
+    let seeds = |variant: &Variant, harm| match variant.name == *wanted && story == Story::Harm(harm) {
+        true => further.clone(),
+        false => 0..0,
+    };
+    let mut rows = group.iter().zip(search_together(&targets, &stop, |_, _| {}, seeds));
+    let (_, row) = rows.find(|(variant, _)| variant.name == *wanted).expect("the variant is in its group");
+    let SearchedRow { mut search, mut limits } = row;
     let found = match story {
-        Story::Harm(harm) => {
-            let limits = search.limits(|asked| if asked == harm { further.clone() } else { 0..0 });
-            search.story(harm, limits.iter().find(|limit| limit.harm == harm))
-        }
-        Story::TwoHolders => {
-            search.limits(|_| []);
-            search.two_holders(further).map(|limit| limit.found)
-        }
+        Story::Harm(harm) => search.story(harm, limits.iter().find(|limit| limit.harm == harm)),
+        Story::TwoHolders => search.two_holders(further.clone()).map(|limit| limit.found),
         _ => {
-            let mut limits = search.limits(|_| []);
             if limits.is_empty() {
                 limits = search.limits(|_| further.clone());
             }

@@ -4,7 +4,7 @@ use super::margin::stored_margin;
 use super::{Harm, severity};
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
 use crate::tolerance::{
-    Answer, Limit, Precision, Question, Search, Sizes, Wanted, broken_in, remove_clients,
+    Answer, Limit, Precision, Question, Search, SharedRuns, Sizes, Wanted, broken_in, remove_clients,
 };
 use fencepost_model::{Plan, Span};
 use fencepost_sweep::store::StoredMargin;
@@ -52,7 +52,34 @@ impl<'r, 'a> RowSearch<'r, 'a> {
 
     /// The limits of all harms that are done, the worst first. The runs for one harm count for the others too.
     pub fn limits<S: IntoIterator<Item = u64>>(&mut self, seeds: impl Fn(Harm) -> S) -> Vec<HarmLimit> {
-        let mut limits = Vec::from_iter(Harm::all().filter_map(|harm| self.limit(harm, seeds(harm))));
+        // The runs that do a milder harm show where to look for a worse one.
+        let mildest_first = Vec::from_iter(Harm::all()).into_iter().rev();
+        let mut limits = Vec::from_iter(mildest_first.filter_map(|harm| self.limit(harm, seeds(harm))));
+        limits.reverse();
+        self.tighten(&mut limits);
+        limits
+    }
+
+    /// Tries the failing runs of a row that differs only in its cure, and asks again for each limit that they refute.
+    pub(super) fn learn_from(&mut self, runs: &SharedRuns, limits: &mut Vec<HarmLimit>) {
+        if self.findings.has_fatal_run() || self.findings.first_crash.is_some() {
+            return;
+        }
+        if let Err(message) = self.search.adopt(runs) {
+            return self.note_crash(message);
+        }
+        self.findings.breaks = self.search.findings().breaks.clone();
+        for harm in Harm::all() {
+            if limits.iter().all(|limit| limit.harm != harm) {
+                limits.extend(self.limit(harm, []));
+            }
+        }
+        limits.sort_by_key(|limit| limit.harm);
+        self.tighten(limits);
+    }
+
+    /// Asks again for each limit whose harm a later run has done on its safe side.
+    fn tighten(&mut self, limits: &mut [HarmLimit]) {
         for earlier in limits.iter_mut().rev() {
             let harm = earlier.harm;
             if self.search.disproves(&earlier.limit, &|property| Harm::of_property(property) == harm) {
@@ -62,7 +89,6 @@ impl<'r, 'a> RowSearch<'r, 'a> {
                 }
             }
         }
-        limits
     }
 
     /// Asks for the margin of a harm; `None` if it is not done. `seeds` are tried if the search has not found it.

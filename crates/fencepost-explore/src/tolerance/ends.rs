@@ -15,14 +15,28 @@ use std::mem::discriminant;
 const OCCURRENCES: u32 = 2;
 pub(super) const JUST: Span = Span::from_micros(10);
 
+/// A kind of event, or one of its first occurrences. It is the same for any client or server, and in any run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct EventId(u64);
+
+/// Equal for runs that are alike in some respect, so that one can stand for the others.
+#[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub(super) struct Class(u64);
+
+impl Class {
+    pub fn of(respect: impl Hash) -> Class {
+        Class(digest(respect))
+    }
+}
+
 /// An end of a fault, by which it is recognised in other runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum End {
-    After(u64),
+    After(EventId),
     /// The fault holds things up for as long as it can without causing this event, such as a time-out.
-    Before(u64),
+    Before(EventId),
     /// The fault holds up a grant, so that this event comes after this many halves of the work.
-    DuringWork(u64, u64),
+    DuringWork(EventId, u64),
     Retransmission(usize),
     /// The size is halved this many times. A jump or a drift has no other ends.
     Halved(u32),
@@ -34,11 +48,11 @@ pub(super) enum End {
 pub(super) struct Course {
     pub began: Instant,
     /// Equal for runs in which the same kinds of events follow.
-    pub class: u64,
+    pub class: Class,
     /// The kinds of these events, whatever their number.
-    pub kinds: BTreeSet<u64>,
-    /// The distinct events in order, each as the digest of its kind and its time since the beginning.
-    pub events: Vec<(u64, Span)>,
+    pub kinds: BTreeSet<EventId>,
+    /// The distinct events in order, each with its time since the beginning.
+    pub events: Vec<(EventId, Span)>,
     /// The time until a lock ends without a release; `None` if none does.
     pub until_expiry: Option<Span>,
     /// Whether the fault began before anybody knew that it had the lock.
@@ -58,7 +72,7 @@ impl Course {
         );
         let kinds = news.iter().map(|(kind, _)| *kind).collect();
         let mut events = distinct(news.into_iter());
-        let class = digest(BTreeSet::from_iter(events.iter().map(|(kind, _)| *kind)));
+        let class = Class::of(BTreeSet::from_iter(events.iter().map(|(kind, _)| *kind)));
         events.extend(distinct(messages_after_silence(run, exchange).filter(|(_, at)| follows(at))));
         events.sort_by_key(|(_, at)| *at);
         events.dedup_by_key(|(_, at)| *at);
@@ -128,36 +142,35 @@ pub(super) fn exchange(plan: &Plan) -> Span {
 }
 
 /// The kinds of all events in a run.
-pub(super) fn kinds_in(run: &RunResult) -> impl Iterator<Item = u64> {
+pub(super) fn kinds_in(run: &RunResult) -> impl Iterator<Item = EventId> {
     run.history.iter().map(|event| kind_of(&event.kind))
 }
 
 /// The messages that a client sends after a silence. Its time-outs show in no other way.
-fn messages_after_silence(run: &RunResult, silence: Span) -> impl Iterator<Item = (u64, Instant)> {
+fn messages_after_silence(run: &RunResult, silence: Span) -> impl Iterator<Item = (EventId, Instant)> {
     let mut last_sent = vec![Instant::START; run.roster.processes.len()];
     run.places.iter().filter_map(move |place| {
         let FaultPlaceKind::Sent { label, source, .. } = place.what else { return None };
         let before = std::mem::replace(&mut last_sent[source.index()], place.at);
         let is_client = run.roster.processes[source.index()].role == ProcessRole::Client;
-        (is_client && place.at.since(before) > silence).then(|| (digest(label), place.at))
+        (is_client && place.at.since(before) > silence).then(|| (EventId(digest(label)), place.at))
     })
 }
 
 /// The first few events of each kind. Each occurrence becomes a kind of its own.
-fn distinct(events: impl Iterator<Item = (u64, Instant)>) -> Vec<(u64, Instant)> {
-    let mut counts: BTreeMap<u64, u32> = BTreeMap::new();
+fn distinct(events: impl Iterator<Item = (EventId, Instant)>) -> Vec<(EventId, Instant)> {
+    let mut counts: BTreeMap<EventId, u32> = BTreeMap::new();
     let numbered = events.filter_map(|(kind, at)| {
         let count = counts.entry(kind).or_default();
         *count += 1;
-        (*count <= OCCURRENCES).then(|| (digest((kind, *count)), at))
+        (*count <= OCCURRENCES).then(|| (EventId(digest((kind, *count))), at))
     });
     numbered.collect()
 }
 
-/// The kind of an event, as a digest. It is equal for all repetitions of the event, by any client or server.
-fn kind_of(event: &EventKind) -> u64 {
+fn kind_of(event: &EventKind) -> EventId {
     let source = discriminant(event);
-    match event {
+    EventId(match event {
         EventKind::Client(ClientEvent::Invoked { call, .. }) => digest((source, call)),
         EventKind::Client(ClientEvent::Returned { call, outcome, .. }) => {
             digest((source, call, discriminant(outcome)))
@@ -172,7 +185,7 @@ fn kind_of(event: &EventKind) -> u64 {
             digest((source, discriminant(access), accepted))
         }
         EventKind::Trace(_) => digest(source),
-    }
+    })
 }
 
 pub(super) fn digest(value: impl Hash) -> u64 {

@@ -17,6 +17,19 @@ const SEEDS: u64 = 32;
 /// The number of targets that are kept for each fault of the file and direction.
 const TARGETS: usize = 8;
 
+/// The most faults in one candidate that the search places.
+pub(super) const MOST_FAULTS: usize = 5;
+
+/// The number of the `[[fault]]` in the file from which a fault was drawn.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Origin(u32);
+
+impl std::fmt::Display for Origin {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
 /// A fault with the range of its size.
 #[derive(Clone)]
 pub(super) struct RangedFault {
@@ -40,8 +53,10 @@ pub(super) struct WrittenFault {
 pub(super) struct Faults {
     /// The faults that can begin at any moment. Those of a group differ only in their targets.
     pub groups: Vec<Vec<RangedFault>>,
+    /// The faults that stay where they are, one for each `[[fault]]` and direction.
+    fixed: Vec<RangedFault>,
     /// Each `[[fault]]` that has a target in this lock, by its number.
-    pub written: BTreeMap<String, WrittenFault>,
+    pub written: BTreeMap<Origin, WrittenFault>,
     /// `None` if the faults are the scenario's.
     pub axis: Option<Axis>,
     /// Whether the scenario's own faults are among them.
@@ -84,10 +99,12 @@ impl Faults {
                 let (most, gap) = (same.len(), gaps.min().unwrap_or(Span::LONGEST));
                 for fault in same.iter().filter(|fault| !fault.what.lacks_target()).take(TARGETS) {
                     let new = WrittenFault { kind: fault.what.kind(), most, gap };
-                    let known = faults.written.entry(origin(fault).to_owned()).or_insert(new);
+                    let known = faults.written.entry(origin(fault)).or_insert(new);
                     (known.most, known.gap) = (known.most.max(most), known.gap.min(gap));
                     if matches!(fault.place, Placement::At(_)) && fault.what.kind() != FaultKind::Skew {
                         faults.add(RangedFault::of(fault, &extremes));
+                    } else if !faults.fixed.iter().any(|known| known.is_like(fault)) {
+                        faults.fixed.push(RangedFault::of(fault, &extremes));
                     }
                 }
             }
@@ -101,17 +118,14 @@ impl Faults {
         faults.groups.extend(mirrored);
         // The steps of a procedure mean something else in another order, so they all stay where they are.
         if faults.written.len() > 1 && faults.written.values().any(|it| it.kind.is_operation()) {
-            faults.groups.clear();
+            faults.fixed.extend(faults.groups.drain(..).flatten());
         }
         faults
     }
 
     fn add(&mut self, fault: RangedFault) {
-        let key = |it: &RangedFault| {
-            (origin(&it.largest).to_owned(), it.largest.what.kind(), is_backward(&it.largest.what))
-        };
         let has_room = |group: &[RangedFault]| group.len() < TARGETS || self.axis.is_some();
-        match self.groups.iter_mut().find(|group| key(&group[0]) == key(&fault)) {
+        match self.groups.iter_mut().find(|group| group[0].is_like(&fault.largest)) {
             Some(group) if group.iter().any(|it| it.largest.what == fault.largest.what) => {}
             Some(group) if has_room(group) => group.push(fault),
             Some(_) => {}
@@ -125,8 +139,14 @@ impl Faults {
         same.map(|it| it.least).min().unwrap_or(0)
     }
 
-    pub fn can_move(&self, name: &str) -> bool {
-        self.groups.iter().any(|group| origin(&group[0].largest) == name)
+    /// The smallest and the largest size to try for a fault; `None` if the scenario has no such fault.
+    pub fn range_of(&self, fault: &PlannedFault, sizes: Sizes) -> Option<(u64, u64)> {
+        let mut all = self.groups.iter().flatten().chain(&self.fixed);
+        all.find(|known| known.is_like(fault)).map(|known| known.range(sizes))
+    }
+
+    pub fn can_move(&self, wanted: Origin) -> bool {
+        self.groups.iter().any(|group| origin(&group[0].largest) == wanted)
     }
 
     /// The faults of a drawn plan that stay where they are.
@@ -135,8 +155,9 @@ impl Faults {
             let ranged = |largest| RangedFault { largest, least: 0, most: 0, parts_holder: false };
             return axis.background(plan).into_iter().map(ranged).collect();
         }
-        let is_fixed =
-            |fault: &&PlannedFault| self.written.contains_key(origin(fault)) && !self.can_move(origin(fault));
+        let is_fixed = |fault: &&PlannedFault| {
+            self.written.contains_key(&origin(fault)) && !self.can_move(origin(fault))
+        };
         let extremes = series.extreme_faults(plan.case.seed);
         plan.faults.iter().filter(is_fixed).map(|fault| RangedFault::of(fault, &extremes)).collect()
     }
@@ -150,7 +171,7 @@ impl Faults {
             same().count() < written.most
                 && (is_apart || written.gap.saturating_mul(on_target as u64) <= lease)
         };
-        self.written.get(origin(fault)).is_some_and(fits)
+        self.written.get(&origin(fault)).is_some_and(fits)
     }
 }
 
@@ -165,6 +186,14 @@ impl RangedFault {
             size_of(&end.what).filter(|_| is_backward(&end.what) == is_backward(&drawn.what)).unwrap_or(0)
         };
         RangedFault { largest: far.clone(), least: size(near), most: size(far), parts_holder: false }
+    }
+
+    /// Whether the other fault comes from the same `[[fault]]`, and has the same kind and direction.
+    fn is_like(&self, other: &PlannedFault) -> bool {
+        let own = &self.largest;
+        origin(own) == origin(other)
+            && own.what.kind() == other.what.kind()
+            && is_backward(&own.what) == is_backward(&other.what)
     }
 
     /// The smallest and the largest size to try.
@@ -210,7 +239,7 @@ fn extent(fault: &mut Fault) -> Option<FaultParameter<'_>> {
     fault.parameter_mut(fault.facts().size.unwrap_or("restart-after"))
 }
 
-pub(super) fn size_of(fault: &Fault) -> Option<u64> {
+pub(crate) fn size_of(fault: &Fault) -> Option<u64> {
     extent(&mut fault.clone())?.amount()
 }
 
@@ -234,9 +263,9 @@ pub(super) fn duration(fault: &Fault) -> Span {
         .fold(Span::ZERO, |sum, time| sum + time)
 }
 
-/// The number of the `[[fault]]` in the file from which this fault was drawn.
-pub(super) fn origin(fault: &PlannedFault) -> &str {
-    fault.name.split('.').next().unwrap_or_default()
+pub(super) fn origin(fault: &PlannedFault) -> Origin {
+    let number = fault.name.split('.').next().and_then(|number| number.parse().ok());
+    Origin(number.expect("the name of a drawn fault begins with a number"))
 }
 
 fn is_backward(fault: &Fault) -> bool {

@@ -1,7 +1,13 @@
 //! The one search behind `compare`, the grid, `margin` and `advise`: how many faults, and how large, do a harm?
 //!
-//! A verdict changes only when two events change their order. So every time comes from a recorded run, and none from
-//! a formula.
+//! 1. **Enumerate.** A verdict changes only when two events change their order. So the search records short runs without
+//!    faults, begins a fault before each of their steps, and ends it at each event that follows.
+//! 2. **Narrow.** From a failing run it removes faults, and halves their size down to the margin.
+//! 3. **Refute.** The enumeration has only a few latencies and phases of timers. So an attack draws plans that the answer
+//!    calls safe, and varies those that came near the harm. After each hit, step 2 begins again.
+//!
+//! It can miss a harm that is rarer than one in a few hundred plans near a near miss, or that no near miss announces. It
+//! places at most five faults, and never moves one that waits for an event. Real systems get a sample of step 1, and no step 3.
 //!
 //! | file | contents |
 //! | --- | --- |
@@ -10,21 +16,19 @@
 //! | `tenures.rs` | the runs without these faults, and the tenures in them that are struck |
 //! | `latecomer.rs` | a rival that first asks at the worst moment |
 //! | `old_session.rs` | a holder that comes back just before its session is renewed |
-//! | `starts.rs` | the moments at which a fault begins |
-//! | `ends.rs` | the moments at which it ends |
-//! | `candidate.rs`, `trial.rs` | one run with faults, and what it shows |
+//! | `starts.rs`, `ends.rs` | the moments at which a fault begins, and ends |
+//! | `candidate.rs`, `trial.rs`, `runner.rs` | one run with faults, what it shows, and the memory of all runs |
 //! | `twin.rs` | the runs that a fenced lock shares with its plain twin |
-//! | `survey/` | the list of candidates |
-//! | `luck.rs` | near misses in further tenures |
-//! | `narrow/` | the fewest faults, and the size from which they do harm |
+//! | `survey/`, `narrow/`, `refute/` | the three steps |
 
 mod candidate;
 mod ends;
 mod faults;
 mod latecomer;
-mod luck;
 mod narrow;
 mod old_session;
+mod refute;
+mod runner;
 mod stage;
 mod starts;
 mod survey;
@@ -33,6 +37,7 @@ mod trial;
 mod twin;
 
 pub use crate::search::FailingRun;
+pub(crate) use faults::size_of;
 pub(crate) use narrow::noise;
 pub use narrow::{Precision, amount};
 pub(crate) use stage::remove_clients;
@@ -42,11 +47,13 @@ pub(crate) use twin::{TwinRuns, are_twins};
 
 use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
-use candidate::{Candidate, Runner};
+use candidate::Candidate;
 use faults::Faults;
 use fencepost_model::property_name::{KEEPS_SERVING, PROGRESS};
 use fencepost_model::{Assumption, FaultKind, Plan, Span, Standing};
 use fencepost_sweep::{Harm, StopFlag};
+use refute::Claim;
+use runner::{Purpose, Runner};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -57,6 +64,12 @@ use tenures::Tenures;
 pub(crate) const DRAWN_AS: &str = "search";
 /// The number of the scenario's own runs against which an answer is checked.
 pub(crate) const SEEDS: u64 = 200;
+
+/// The number of a row's failing runs that its cured rows try, beside those at its limits.
+const SHARED_RUNS: usize = 8;
+
+/// Failing runs of one search, for another to try.
+pub(crate) struct SharedRuns(Vec<Candidate>);
 
 /// Says whether a violation of this property is the harm that is asked about.
 pub type Wanted<'a> = &'a (dyn Fn(&str) -> bool + Sync);
@@ -125,6 +138,10 @@ pub struct Limit {
     pub run: FailingRun,
     /// Everything that these faults break.
     pub broken: Broken,
+    /// The number of runs on the safe side.
+    pub survived: u64,
+    /// Whether runs were still moving the limit when the attack on it ended.
+    pub is_approximate: bool,
 }
 
 impl Limit {
@@ -173,7 +190,8 @@ impl<'a> Search<'a> {
     }
 
     #[must_use]
-    pub fn sampling(self, sample: PlaceSample) -> Self {
+    pub fn sampling(mut self, sample: PlaceSample) -> Self {
+        self.runner.is_sampled |= sample != PlaceSample::All;
         Search { sample, ..self }
     }
 
@@ -189,12 +207,42 @@ impl<'a> Search<'a> {
         self.runner.for_twin = Some(TwinRuns::default());
     }
 
-    pub(crate) fn into_twin_runs(mut self) -> TwinRuns {
+    pub(crate) fn take_twin_runs(&mut self) -> TwinRuns {
         self.runner.for_twin.take().unwrap_or_default()
     }
 
     pub(crate) fn reuse(&mut self, runs: TwinRuns) {
         self.runner.from_twin = runs;
+    }
+
+    /// The runs that fail just beyond each limit, and a sample of the others that broke anything.
+    pub(crate) fn failing_runs(&self) -> SharedRuns {
+        let failing = self.surveys.get(&Sizes::Written).map_or(&[][..], |survey| &survey.failing);
+        let own = Vec::from_iter(failing.iter().filter(|it| !it.world.is_seed));
+        let sample = own.iter().copied().step_by(own.len().div_ceil(SHARED_RUNS).max(1));
+        SharedRuns(self.runner.at_limits.iter().chain(sample).cloned().collect())
+    }
+
+    /// Tries the runs of a row that differs only in its cure. They count for all later questions.
+    pub(crate) fn adopt(&mut self, shared: &SharedRuns) -> Result<(), String> {
+        let own = &self.runner.stage.written;
+        let as_own = |plan: &mut Plan| {
+            plan.variant = own.variant.clone();
+            plan.case.variant = own.case.variant.clone();
+            plan.workload.name = own.workload.name.clone();
+            plan.workload.commit = own.workload.commit;
+            plan.workload.provider = own.workload.provider;
+        };
+        let all = shared.0.iter().map(|it| it.in_world(it.world.changed(as_own)));
+        let as_written = Claim { harm: &|_| true, sizes: Sizes::Written, margin: None };
+        let (inside, outside): (Vec<_>, Vec<_>) = all.partition(|it| as_written.covers(&self.runner, it));
+        self.runner.run(&inside, Purpose::Judge)?;
+        self.runner.run(&outside, Purpose::Narrow)?;
+        let breaks = |it: &Candidate| self.runner.known(it).is_some_and(|outcome| !outcome.broken.is_empty());
+        if let Some(survey) = self.surveys.get_mut(&Sizes::Written) {
+            Rc::make_mut(survey).failing.extend(inside.into_iter().filter(breaks));
+        }
+        Ok(())
     }
 
     /// Leaves out those of the scenario's own runs that are known to break nothing.
@@ -215,7 +263,7 @@ impl<'a> Search<'a> {
         let mut limit = narrow::limit(&mut self.runner, &tenures, &survey, question)?;
         if let Some(sizes) = limit.as_ref().and_then(|limit| self.unsurveyed(limit, question.sizes)) {
             let findings = self.runner.findings.clone();
-            let further = self.survey(sizes)?;
+            let further = self.enumerate(sizes)?;
             self.runner.findings = findings;
             // Outside a range that was asked for, the only news is whether another server takes over.
             let both =
@@ -295,7 +343,7 @@ impl<'a> Search<'a> {
 
     /// Whether only a sample of the candidates was run.
     pub fn is_partial(&self) -> bool {
-        self.sample != PlaceSample::All || self.runner.target.variant.kind.is_real()
+        self.runner.is_sampled
     }
 
     /// The violations in the runs whose faults have the sizes that were asked for.
@@ -311,12 +359,18 @@ impl<'a> Search<'a> {
         Ok(self.tenures.clone().expect("they were just recorded"))
     }
 
+    fn enumerate(&mut self, sizes: Sizes) -> Result<Survey, String> {
+        let tenures = self.tenures()?;
+        let mut survey = Survey::of(&mut self.runner, &tenures, sizes, self.sample, &self.seeds)?;
+        let earlier = self.surveys.iter().filter(|(known, _)| sizes.includes(**known));
+        survey.failing.extend(earlier.flat_map(|(_, earlier)| earlier.failing.iter().cloned()));
+        Ok(survey)
+    }
+
     fn survey(&mut self, sizes: Sizes) -> Result<Rc<Survey>, String> {
         if !self.surveys.contains_key(&sizes) {
-            let tenures = self.tenures()?;
-            let mut survey = Survey::of(&mut self.runner, &tenures, sizes, self.sample, &self.seeds)?;
-            let earlier = self.surveys.iter().filter(|(known, _)| sizes.includes(**known));
-            survey.failing.extend(earlier.flat_map(|(_, earlier)| earlier.failing.iter().cloned()));
+            let (tenures, mut survey) = (self.tenures()?, self.enumerate(sizes)?);
+            survey.attack(&mut self.runner, &tenures, sizes)?;
             self.surveys.insert(sizes, Rc::new(survey));
         }
         Ok(self.surveys[&sizes].clone())

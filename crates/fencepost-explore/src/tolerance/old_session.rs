@@ -3,11 +3,11 @@
 //! No event says how much of a session's lease is left. But a client that renews its session, or replaces it, sends more
 //! messages than one that comes back sooner.
 
-use super::candidate::Runner;
 use super::ends::exchange;
+use super::runner::Runner;
 use super::stage::Speed;
 use super::starts::Turn;
-use super::tenures::{Rivals, Tenure, Work, record_with_run};
+use super::tenures::{Recipe, Rivals, Tenure, Work, record_with_run};
 use crate::search::named_in_order;
 use fencepost_model::Span;
 use fencepost_sim::{FaultPlaceKind, RunResult};
@@ -55,7 +55,8 @@ impl Comeback {
         if runner.is_over() {
             return Ok(None);
         }
-        let recipe = (Speed::Fastest, Work::Shortest, Rivals::Returning(absence));
+        let recipe =
+            Recipe { speed: Speed::Fastest, work: Work::Shortest, rivals: Rivals::Returning(absence) };
         let (tenure, run) = record_with_run(runner, 0, recipe)?;
         let messages = messages_between_releases(&run, &tenure.client);
         Ok(messages.map(|messages| Comeback { tenure, messages }))

@@ -11,6 +11,9 @@ const CROWD: usize = 10;
 /// The number of tenures for which a duel waits until a fault's event comes.
 const AWAITED_TENURES: u32 = 4;
 
+/// The number of tenures in one run beyond which clients that never leave ask less often.
+const MOST_TENURES: u64 = 100;
+
 /// The least time for a message or a sync. No fault could begin between two steps of one instant.
 const SHORTEST_STEP: Span = Span::from_micros(50);
 
@@ -131,6 +134,7 @@ impl Stage {
             // A crash holds up no write.
             plan.length = plan.length.saturating_sub(self.faults_last(duel)).max(self.written.length);
         }
+        space_out(&mut plan);
         plan
     }
 
@@ -178,6 +182,17 @@ impl Speed {
             Speed::Slowest => Distribution::constant(times.max()),
             Speed::Fastest => Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max())),
         }
+    }
+}
+
+/// Lets clients stay away for longer, if they never leave and their work is a tiny part of the run. Otherwise nearly all
+/// the time would go into undisturbed tenures. The rivals of duels still ask at once.
+pub(super) fn space_out(plan: &mut Plan) {
+    let work = &mut plan.workload;
+    let absence = Span(plan.length.0 / MOST_TENURES);
+    let is_endless = work.per_owner.is_none() && work.skips_idle && !work.is_scheduled();
+    if is_endless && absence > (work.hold.max() + work.think.max()).saturating_mul(4) {
+        work.think = Distribution::uniform(work.think.min(), absence.saturating_mul(2));
     }
 }
 

@@ -12,8 +12,6 @@ use fencepost_model::{
 use fencepost_sim::{FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;
 
-const LAST_TIMERS: usize = 8;
-
 /// A step of a tenure, by which it is recognised in other runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Step {
@@ -78,14 +76,6 @@ pub(super) struct Start {
     message: Option<(u32, Option<String>)>,
 }
 
-/// The starts of one tenure.
-pub(super) struct Starts {
-    /// The first and the last occurrence of each step, in order.
-    pub distinct: Vec<Start>,
-    /// The holder's last few timers, at which it renews.
-    pub last_timers: Vec<Start>,
-}
-
 /// The times of one tenure in a recorded run.
 #[derive(Clone, Copy)]
 pub(super) struct Turn {
@@ -134,14 +124,11 @@ impl Turn {
         run.roster.process(run.roster.process_of(self.owner))
     }
 
-    pub fn starts(&self, run: &RunResult) -> Starts {
-        let all = self.every_start(run);
-        let timers = all.iter().rev().filter(|start| start.step.is_timer()).cloned();
-        let marked = |start: Start| Start { step: Step { is_after_timer: true, ..start.step }, ..start };
-        let last_timers = timers.take(LAST_TIMERS).map(marked).collect();
-        let mut distinct = first_and_last(all);
+    /// The first and the last occurrence of each step, in order.
+    pub fn starts(&self, run: &RunResult) -> Vec<Start> {
+        let mut distinct = first_and_last(self.every_start(run));
         distinct.sort_by_key(|start| start.at);
-        Starts { distinct, last_timers }
+        distinct
     }
 
     fn every_start(&self, run: &RunResult) -> Vec<Start> {
@@ -292,7 +279,7 @@ pub(super) fn hits_client(target: &Target, plan: &Plan) -> bool {
 pub fn placements(axis: Axis, baseline: &Plan, run: &RunResult, size: u64) -> Vec<Vec<PlannedFault>> {
     let turn = Turn::all_in(run)[0];
     let mut all = Vec::new();
-    for start in turn.starts(run).distinct {
+    for start in turn.starts(run) {
         for what in axis.faults(baseline).into_iter().filter(|it| start.suits(it, baseline, Some(axis))) {
             let fault = start
                 .place(numbered(1, &Placement::At(Span::ZERO), [what]).remove(0), Some(turn.client(run)));

@@ -1,12 +1,13 @@
 //! Records runs without the movable faults, and chooses the tenures in them that the faults strike.
 
-use super::candidate::{Candidate, Runner, World};
-use super::ends::{exchange, kinds_in};
+use super::candidate::{Candidate, World};
+use super::ends::{EventId, exchange, kinds_in};
 use super::faults::RangedFault;
 use super::latecomer::Latecomer;
+use super::runner::Runner;
 use super::stage::{Cast, Speed};
 use super::starts::{Action, Actor, Phase, Start, Turn};
-use super::{DRAWN_AS, Sizes, old_session};
+use super::{Sizes, old_session};
 use crate::search::names_any_client;
 use fencepost_model::{Distribution, EventKind, Instant, Plan, PlannedFault, PointKind, Span, TenureEvent};
 use fencepost_sim::RunResult;
@@ -56,9 +57,15 @@ impl Rivals {
     }
 }
 
-pub(super) type Recipe = (Speed, Work, Rivals);
+/// The kind of a recorded run.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Recipe {
+    pub speed: Speed,
+    pub work: Work,
+    pub rivals: Rivals,
+}
 
-const RUNS: [Recipe; 16] = [
+const RUNS: [(Speed, Work, Rivals); 16] = [
     (Speed::Fastest, Work::Longest, Rivals::Latecomer),
     (Speed::Slowest, Work::Longest, Rivals::Racing(1)),
     (Speed::Uneven, Work::Longest, Rivals::Racing(1)),
@@ -86,9 +93,8 @@ pub(super) struct Tenure {
     /// The servers that granted it.
     pub voters: BTreeSet<String>,
     pub starts: Vec<Start>,
-    pub last_timers: Vec<Start>,
     /// The kinds of events in its run.
-    pub usual: BTreeSet<u64>,
+    pub usual: BTreeSet<EventId>,
     /// The time at which the lock was first granted in its run; `None` if it never was.
     first_grant: Option<Span>,
     released: Instant,
@@ -124,12 +130,12 @@ impl Tenures {
             if runner.is_over() {
                 break;
             }
-            let tenure = record(runner, seed, (speed, work, rivals))?;
+            let tenure = record(runner, seed, Recipe { speed, work, rivals })?;
             let is_corner = matches!(speed, Speed::Fastest | Speed::Slowest);
             let timers = if is_corner { tenure.timers(&runner.stage.written) } else { Vec::new() };
             all.push(tenure);
             for time in timers {
-                all.push(record(runner, seed, (speed, Work::BeforeTimer(time), rivals))?);
+                all.push(record(runner, seed, Recipe { speed, work: Work::BeforeTimer(time), rivals })?);
             }
         }
         // On the slowest network a lock may grant nothing, and then there is nothing to strike.
@@ -184,7 +190,6 @@ impl Tenure {
             client,
             voters,
             starts: Vec::new(),
-            last_timers: Vec::new(),
             usual: BTreeSet::new(),
             first_grant: run
                 .measures
@@ -241,16 +246,10 @@ impl Tenure {
     }
 }
 
-/// Tenures of runs with all of the scenario's clients.
-pub(super) fn crowded_tenures(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
-    let recipes = [Speed::Slowest, Speed::Uneven].map(|speed| (speed, Work::Longest, Rivals::Crowd));
-    (0..).zip(recipes).map(|(seed, recipe)| record(runner, seed, recipe)).collect()
-}
-
 /// A tenure like one of this recipe, with other luck for each number. `None` if the search is over.
 pub(super) fn further_tenure(
     runner: &mut Runner<'_>,
-    (speed, work, rivals): Recipe,
+    Recipe { speed, work, rivals }: Recipe,
     number: u64,
 ) -> Result<Option<Rc<Tenure>>, String> {
     // A slow network gives the longest overrun, but a rival needs a fast one to use it.
@@ -259,7 +258,7 @@ pub(super) fn further_tenure(
     let casts = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd, Rivals::Latecomer, rivals];
     let rivals = casts[number as usize % casts.len()];
     let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
-    let key = ((speed, work, rivals), number);
+    let key = (Recipe { speed, work, rivals }, number);
     if !runner.further_tenures.contains_key(&key) && !runner.is_over() {
         let tenure = record(runner, FIRST_FURTHER_SEED + number, key.0)?;
         runner.further_tenures.insert(key, Rc::new(tenure));
@@ -275,9 +274,9 @@ fn record(runner: &mut Runner<'_>, seed: u64, recipe: Recipe) -> Result<Tenure, 
 pub(super) fn record_with_run(
     runner: &mut Runner<'_>,
     seed: u64,
-    (speed, work, rivals): Recipe,
+    Recipe { speed, work, rivals }: Recipe,
 ) -> Result<(Tenure, RunResult), String> {
-    let (world, fixed) = draw_world(runner, seed, (speed, work, rivals));
+    let (world, fixed) = draw_world(runner, seed, Recipe { speed, work, rivals });
     let mut world = Arc::new(world);
     let faults = fixed.iter().map(|fault| fault.sized(fault.range(Sizes::Written).1)).collect();
     let run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
@@ -295,9 +294,7 @@ pub(super) fn record_with_run(
     let weakest = later.map(numbered).min_by_key(|(_, it)| (!it.shape.is_named, it.weakness()));
     let (index, mut tenure) = weakest.unwrap_or_else(|| numbered(0));
     let is_later = index > 0;
-    let starts = turns[index].starts(&run);
-    tenure.starts = starts.distinct;
-    tenure.last_timers = starts.last_timers;
+    tenure.starts = turns[index].starts(&run);
     tenure.usual.extend(kinds_in(&run));
     if let Work::BeforeTimer(_) = work {
         // Only its last call and the step before that are kept. Its other steps are those of the longest work.
@@ -311,7 +308,11 @@ pub(super) fn record_with_run(
 }
 
 /// Draws a duel. Of several seeds, it has the one whose clocks are most wrong.
-fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> (World, Vec<RangedFault>) {
+fn draw_world(
+    runner: &Runner<'_>,
+    seed: u64,
+    Recipe { speed, work, rivals }: Recipe,
+) -> (World, Vec<RangedFault>) {
     let Runner { target, stage, faults, .. } = runner;
     let error = |plan: &Plan| -> u128 {
         let machines =
@@ -319,10 +320,9 @@ fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
         let drifted = |ppm: i32| target.lease().millionths(ppm.unsigned_abs().into()).0;
         machines.map(|it| u128::from(it.wall_offset.unsigned_abs()) + u128::from(drifted(it.ppm))).sum()
     };
-    let scenario = target.scenario.drawn_as(DRAWN_AS);
-    let mut series = scenario.plans(&target.variant.name);
+    let mut series = runner.drawn.plans(&target.variant.name);
     let choices = if error(&stage.written) == 0 { 1 } else { CHOICES };
-    let plans = (0..choices).map(|nth| Plan::clone(series.draw(seed * choices + nth)));
+    let plans = (0..choices).map(|nth| Plan::clone(series.draw(runner.seed(seed * choices + nth))));
     let mut plan = target.fitted(plans.max_by_key(error).expect("there is a choice"));
     let fixed = faults.fixed_in(&plan, &series);
     speed.apply_to(&mut plan);
@@ -347,16 +347,15 @@ fn draw_world(runner: &Runner<'_>, seed: u64, (speed, work, rivals): Recipe) -> 
         plan.workload.last_arrives = Some(stage.start.min(FIRST_GRANT) + plan.workload.hold.max());
     }
     let mut world = runner.world(plan, cast);
-    world.recipe = Some((speed, work, rivals));
+    world.recipe = Some(Recipe { speed, work, rivals });
     (world, fixed)
 }
 
 /// One of the scenario's runs with the search's random values, at the corner of its ranges that this number selects.
 pub(super) fn draw_crowd(runner: &Runner<'_>, number: u64) -> (World, Vec<PlannedFault>) {
     let Runner { target, stage, .. } = runner;
-    let scenario = target.scenario.drawn_as(DRAWN_AS);
-    let mut series = scenario.plans(&target.variant.name);
-    let seed = RUNS.len() as u64 * CHOICES + number;
+    let mut series = runner.drawn.plans(&target.variant.name);
+    let seed = runner.seed(RUNS.len() as u64 * CHOICES + number);
     let mut plan = target.fitted(Plan::clone(series.draw(seed)));
     let (extremes, hold) = (series.extreme_faults(seed), plan.workload.hold.clone());
     let is_chosen = |bit: u32| (number + 1) >> bit & 1 == 1;

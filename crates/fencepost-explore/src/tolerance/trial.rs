@@ -3,12 +3,10 @@
 use super::candidate::Candidate;
 use super::ends::Course;
 use super::faults::{Faults, duration, origin};
-use super::stage::{Cast, Stage};
+use super::stage::{Cast, Stage, space_out};
+use super::tenures::{Recipe, Rivals};
 use crate::search::{FailingRun, SearchRun, SearchTarget};
-use fencepost_model::{
-    EndOfRun, EndReason, Event, EventKind, FaultImpact, Instant, Plan, PlannedFault, Span, StoreEvent,
-    TenureEvent, Violation, property_name,
-};
+use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, PlannedFault, Span, Violation, property_name};
 use fencepost_scenario::ClaimLimits;
 use fencepost_sim::{FaultOutcome, OUTLINE_LIMIT, Outline, RunBuffers, RunResult};
 use fencepost_sweep::Harm;
@@ -37,9 +35,6 @@ pub(super) struct Trial {
     pub runs: Runs,
     /// For each fault, what followed it. Empty unless the candidate was watched.
     pub courses: Vec<Option<Course>>,
-    /// Whether the outline shows a replica that has taken over.
-    pub has_promotion: bool,
-    pub has_ended_session: bool,
     pub is_outline_full: bool,
 }
 
@@ -53,16 +48,12 @@ impl Trial {
         };
         let courses = candidate.faults.iter().filter(|_| is_watched).map(course).collect();
         let (history, places) = (std::mem::take(&mut run.history), std::mem::take(&mut run.places));
-        let is_promotion = |it: &Event| matches!(it.kind, EventKind::Store(StoreEvent::Promoted { .. }));
-        let ends_session = |it: &Event| {
-            matches!(it.kind, EventKind::Tenure(TenureEvent::Gone { reason: EndReason::SessionEnded, .. }))
-        };
         Trial {
-            has_ended_session: history.iter().any(ends_session),
             runs,
             courses,
-            has_promotion: history.iter().any(is_promotion),
-            is_outline_full: places.len().max(history.len()) >= OUTLINE_LIMIT,
+            // Of a crowd, only the first few tenures are needed.
+            is_outline_full: places.len().max(history.len()) >= OUTLINE_LIMIT
+                && !matches!(candidate.world.recipe, Some(Recipe { rivals: Rivals::Crowd, .. })),
         }
     }
 }
@@ -83,6 +74,9 @@ impl Rig<'_, '_> {
     pub fn runs(&mut self, candidate: &Candidate, outline: Option<Outline>) -> Result<Runs, String> {
         let Candidate { world, faults, began, .. } = candidate;
         let mut plan = Plan { faults: faults.clone(), ..world.plan.clone() };
+        if world.is_seed {
+            return self.whole(plan, outline);
+        }
         let Some(latecomer) = world.latecomer else { return self.cast(plan, world.cast, outline) };
         plan.workload.last_arrives = Some(latecomer.arrival(&plan, *began));
         let mut runs = self.cast(plan.clone(), world.cast, outline)?;
@@ -98,6 +92,7 @@ impl Rig<'_, '_> {
 
     fn cast(&mut self, mut plan: Plan, cast: Cast, outline: Option<Outline>) -> Result<Runs, String> {
         self.stage.set_length(&mut plan, cast);
+        space_out(&mut plan);
         self.within.iter().for_each(|limits| limits.apply_to(&mut plan));
         match cast {
             Cast::Duel { .. } => self.duel(plan, outline),
@@ -198,15 +193,48 @@ pub(super) fn has_rival(
     let stayed = measures.owners > 1
         && plan.workload.per_owner.is_none_or(waits)
         && Span::from_micros(measures.until_us) >= at + takeover;
-    (took_over || stayed) && run.judgement.seen.iter().any(|event| event == "contention")
+    (took_over || stayed) && Sight::Contention.is_in(run)
+}
+
+fencepost_model::named! {
+    /// The events by which the search tells how a run went.
+    #[derive(Clone, Copy, PartialEq, Eq)]
+    pub enum Sight {
+        /// an owner asked for a lock that another one had
+        Contention = "contention",
+        /// the lock went from one owner to another
+        HandOver = "hand-over",
+        /// a tenure was prolonged
+        Extension = "extension",
+        /// an owner was told that it had lost the lock
+        LossNotice = "loss-notice",
+        /// the gate refused a write
+        WriteRefused = "write-refused",
+        /// another server took over
+        Failover = "failover",
+    }
+}
+
+impl Sight {
+    pub(super) fn is_in(self, run: &RunResult) -> bool {
+        run.judgement.seen.iter().any(|event| event == self.word())
+    }
 }
 
 /// Whether a lease ran out, a leader changed, or a call failed.
 pub(super) fn is_disturbed(run: &RunResult) -> bool {
     let is_usual = |event: &str| {
-        ["contention", "hand-over", "extension"].contains(&event) || event.starts_with("fired:")
+        matches!(Sight::of(event), Some(Sight::Contention | Sight::HandOver | Sight::Extension))
+            || event.starts_with("fired:")
     };
     !run.judgement.seen.iter().all(|event| is_usual(event))
+}
+
+/// Whether a leader changed or a holder lost its lock, or a call failed in a run with renewals.
+pub(super) fn is_lock_at_stake(run: &RunResult) -> bool {
+    Sight::Failover.is_in(run)
+        || Sight::LossNotice.is_in(run)
+        || Sight::Extension.is_in(run) && is_disturbed(run)
 }
 
 fn rival_left(run: &RunResult) -> bool {

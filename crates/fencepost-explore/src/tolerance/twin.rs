@@ -1,7 +1,7 @@
 //! Runs that a fenced lock shares with its plain twin. As long as the fence refuses nothing, the two do exactly the same.
 
-use super::candidate::Candidate;
-use super::trial::{Runs, Trial};
+use super::candidate::{Candidate, CandidateId};
+use super::trial::{Runs, Sight, Trial};
 use fencepost_model::{Commit, Gate, Verdict};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sweep::Harm;
@@ -24,7 +24,7 @@ const MOST_RECORDED_ENTRIES: usize = 150_000;
 /// A candidate, and the way in which it was run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Key {
-    pub candidate: (u64, u64),
+    pub candidate: CandidateId,
     pub is_watched: bool,
     pub seeks_outage: bool,
 }
@@ -76,7 +76,7 @@ fn can_share(candidate: &Candidate, runs: &Runs) -> bool {
             Verdict::Unclear(_) => true,
             Verdict::Holds | Verdict::NotOffered => false,
         });
-        let has_refusal = run.judgement.seen.iter().any(|event| event == "write-refused");
+        let has_refusal = Sight::WriteRefused.is_in(run);
         !has_refusal && !may_depend_on_gate
     });
     // The random values of the scenario's own runs depend on more than the key says.

@@ -69,8 +69,9 @@ impl Loss {
 /// Only a gate makes the data safe at any size. Elsewhere the floor is the largest fault that was tried, because a longer
 /// lease brings larger faults.
 pub fn todays_floors(limits: &LockLimits, gate: Gate) -> Vec<(&ColumnLimit, Floor)> {
-    let floor = |column: &ColumnLimit| match column.harm {
-        GuardedHarm::Data if gate != Gate::None && column.tolerated == Tolerated::All => Some(Floor::Safe),
+    let floor = |column: &ColumnLimit| match (column.harm, &column.tolerated) {
+        (GuardedHarm::Data, Tolerated::All) if gate != Gate::None => Some(Floor::Safe),
+        (_, Tolerated::Margin(margin)) => Some(Floor::UpTo(Span(margin.dependable()))),
         _ => column.safe_size().map(Floor::UpTo),
     };
     limits.guarded().filter_map(|column| Some((column, floor(column)?))).collect()
@@ -124,7 +125,7 @@ pub(super) fn notices(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<No
                 (Unclear, format!("cannot be checked, because faults were only tried up to {tried}"))
             }
             Some((Tolerated::Margin(margin), _))
-                if *floor < Floor::UpTo(Span(margin.tolerated() / 10 * 9)) =>
+                if *floor < Floor::UpTo(Span(margin.dependable() / 10 * 9)) =>
             {
                 (Improvement, "is below today's margin".to_owned())
             }

@@ -33,7 +33,7 @@ pub(crate) fn with_mistake(row: &JobRow, mistake: Mistake, is_made: bool, vocabu
             faults.extend(is_made.then(|| at("0s", "deploy", keys! { "who": "c1", "lock-name": "none" })));
         }
         Mistake::NeverReleases => {
-            length = length + lease.saturating_mul(6);
+            length += lease.saturating_mul(6);
             workload.extend(
                 keys! { "think": time(Span(length.0 / 20)), "patience": time(length), "skip-idle": true },
             );

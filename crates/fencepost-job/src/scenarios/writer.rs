@@ -86,6 +86,9 @@ impl ScenarioWriter {
         if let Some(timeout) = job.write_timeout {
             file.set_in("workload", keys! { "resource-timeout": time(timeout) });
         }
+        if let Some(effort) = job.effort {
+            file.set_in("search", keys! { "effort": count(effort) });
+        }
         file
     }
 

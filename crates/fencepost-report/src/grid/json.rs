@@ -23,6 +23,7 @@ fn answers(table: &GridTable) -> Vec<Value> {
             "text": cell.text,
             "damage": cell.damage.word(),
             "margin": cell.margin.map(margin),
+            "survived": cell.survived,
             "other_harms": cell.others.iter().map(|it| json!({ "harm": it.harm, "margin": it.margin.map(margin) })).collect::<Vec<_>>(),
         })
     };
@@ -42,6 +43,7 @@ fn cell((lock, column, cell): (&GridLock, &Column, &Cell)) -> Value {
         "verdict": cell.verdict(),
         "runs": cell.runs,
         "searched": cell.searched,
+        "survived": cell.survived(),
         "failures": cell.failures.iter().map(failure).collect::<Vec<_>>(),
         "not_offered": cell.not_offered,
         "unclear": unclear,

@@ -1,11 +1,11 @@
 //! The words for the margin and the longest outage of a cell.
 
 use super::words::Tone;
-use crate::formatting::{decimal, in_words};
+use crate::formatting::{decimal, distinct, in_words, list};
 use fencepost_explore::grid::{Cell, Column, Doubt, Outage};
 use fencepost_job::Tolerated;
 use fencepost_model::{FaultImpact, FaultKind, Span};
-use fencepost_sweep::store::StoredMargin;
+use fencepost_sweep::store::{OtherFault, StoredMargin};
 
 /// The first words of a margin, each with its meaning.
 pub(super) const LEGEND: [(&str, &str); 5] = [
@@ -19,6 +19,10 @@ pub(super) const LEGEND: [(&str, &str); 5] = [
 const ANY_SIZE: &str = "any size";
 const NO_FAULT: &str = "no fault";
 const NOT_KNOWN: &str = "size unclear";
+
+/// The mark before the size of an approximate margin, and its meaning.
+pub(crate) const APPROXIMATE: (&str, &str) =
+    ("~", "the margin was still moving when the search ended, so the true one may be worse");
 
 pub(super) const OUTAGE: (&str, &str) =
     ("outage", "the longest time in which a healthy client asked and nobody got it");
@@ -34,7 +38,8 @@ pub(crate) fn short(cell: &Cell) -> Option<String> {
         _ if margin.fault.is_none() => NO_FAULT.to_owned(),
         None => ANY_SIZE.to_owned(),
         Some(safe) => {
-            format!("{} {}", if Some(safe) < margin.breaks { "over" } else { "under" }, size(margin, safe))
+            let side = if Some(safe) < margin.breaks { "over" } else { "under" };
+            format!("{side} {}{}", mark(margin), size(margin, safe))
         }
     })
 }
@@ -42,14 +47,33 @@ pub(crate) fn short(cell: &Cell) -> Option<String> {
 /// The margin with its fault, such as `pause over 1.7 s`.
 pub(crate) fn long(cell: &Cell) -> Option<String> {
     let short = short(cell)?;
-    Some(match cell.worst_margin().and_then(|(margin, _)| kind(margin)).map(FaultKind::facts) {
+    let text = match cell.worst_margin().and_then(|(margin, _)| kind(margin)).map(FaultKind::facts) {
         None => short,
         Some(facts) if short == ANY_SIZE => format!("any {}", facts.noun),
         Some(facts) => {
             let noun = if facts.size.is_some() { facts.noun } else { "down for" };
             format!("{noun} {short}{}", times(cell).map(|times| format!(", {times}")).unwrap_or_default())
         }
-    })
+    };
+    Some(text + &cell.worst_margin().and_then(|(margin, _)| beside(margin)).unwrap_or_default())
+}
+
+/// The other faults that the harm needs, such as `, with a pause of 5.5 s`. `None` if it needs none.
+pub(crate) fn beside(margin: &StoredMargin) -> Option<String> {
+    let words = |other: &OtherFault| {
+        let kind = FaultKind::of(&other.fault)?;
+        let facts = kind.facts();
+        Some(match other.size.filter(|_| facts.size.is_some()) {
+            Some(size) => format!("a {} of {}", facts.noun, amount(Some(kind), size)),
+            None => format!("a {}", facts.noun),
+        })
+    };
+    let all = distinct(margin.beside.iter().filter_map(words));
+    (!all.is_empty()).then(|| format!(", with {}", list(all)))
+}
+
+fn mark(margin: &StoredMargin) -> &'static str {
+    if margin.approximate { APPROXIMATE.0 } else { "" }
 }
 
 /// A margin in words that need no legend, such as `pause > 8.3 s`. `None` if the harm needs no fault.
@@ -70,7 +94,8 @@ pub(crate) fn plain(margin: &StoredMargin) -> Option<String> {
     Some(match margin.safe {
         None => format!("any {faults}"),
         Some(safe) => {
-            format!("{faults} {} {}", if is_upper_limit { '>' } else { '<' }, plain_size(margin, safe))
+            let side = if is_upper_limit { '>' } else { '<' };
+            format!("{faults} {side} {}{}", mark(margin), plain_size(margin, safe))
         }
     })
 }
@@ -116,8 +141,12 @@ pub(super) fn times(cell: &Cell) -> Option<String> {
 
 /// A size of the margin's fault, with its unit.
 pub(crate) fn size(margin: &StoredMargin, size: u64) -> String {
+    amount(kind(margin), size)
+}
+
+fn amount(kind: Option<FaultKind>, size: u64) -> String {
     match Span(size).as_millis() {
-        _ if kind(margin) == Some(FaultKind::Drift) => format!("{size} ppm"),
+        _ if kind == Some(FaultKind::Drift) => format!("{size} ppm"),
         millis @ ..1_000 => format!("{millis} ms"),
         millis => format!("{} s", decimal(millis, 3)),
     }

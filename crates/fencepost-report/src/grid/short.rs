@@ -43,6 +43,8 @@ pub(crate) struct ShortCell<'a> {
     /// `None` if the data was not damaged, or a smaller margin is not ruled out.
     pub margin: Option<&'a Margin>,
     pub others: Vec<OtherHarm<'a>>,
+    /// The number of runs that have not refuted this cell; `None` if it calls nothing safe.
+    pub survived: Option<u64>,
 }
 
 /// A harm that is not damage to the data.
@@ -101,6 +103,7 @@ impl<'a> ShortGrid<'a> {
                     worst: None,
                     margin: None,
                     others: Vec::new(),
+                    survived: None,
                 }
             };
             let is_measured = margins.iter().copied().flatten().any(|it| it.faults == family);
@@ -170,7 +173,16 @@ fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) ->
         // Among several kinds of faults, the size of one would read as if it did the harm alone.
         let text = margin.filter(|_| family != FaultFamily::Other).and_then(|(it, _)| margin::plain(it));
         let text = text.unwrap_or_else(|| "unsafe".to_owned());
-        return ShortCell { text, tone: Tone::Bad, damage: Damage::Done, worst: Some(worst), margin, others };
+        let survived = margin.and_then(|(it, _)| it.safe.and(it.survived));
+        return ShortCell {
+            text,
+            tone: Tone::Bad,
+            damage: Damage::Done,
+            worst: Some(worst),
+            margin,
+            others,
+            survived,
+        };
     }
     let [_, risk] = unsafe_harms(lock);
     let (text, tone) = match doubt {
@@ -186,5 +198,6 @@ fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) ->
         None => ("safe", Tone::Good),
     };
     let damage = if tone == Tone::Neutral { Damage::Unknown } else { Damage::RuledOut };
-    ShortCell { text: text.to_owned(), tone, damage, worst: None, margin: None, others }
+    let survived = (damage == Damage::RuledOut).then(|| cells.iter().map(|cell| cell.all_runs()).sum());
+    ShortCell { text: text.to_owned(), tone, damage, worst: None, margin: None, others, survived }
 }

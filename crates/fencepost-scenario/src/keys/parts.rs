@@ -55,6 +55,7 @@ pub const TOP: TableSpec = TableSpec {
         key("clock", Table(&CLOCK), "defaults", "how wrong the clocks are"),
         key("workload", Table(&WORKLOAD), "defaults", "what owners do"),
         key("budget", Table(&BUDGET), "defaults", "the limits of a run"),
+        key("search", Table(&SEARCH), "defaults", "the search for margins"),
         key("fault", Tables(&FAULT), ABSENT, "what goes wrong"),
         key("expect", Table(&EXPECT), "every property holds", "the expected results"),
     ],
@@ -161,6 +162,20 @@ pub const WORKLOAD: TableSpec = TableSpec {
             "whether polls and heartbeats become rare while nothing else happens",
         ),
         key("transport", Word(WordKind::Transport), "stream", "how messages reach the resource"),
+    ],
+};
+
+pub const SEARCH: TableSpec = TableSpec {
+    name: "[search]",
+    about: "The search behind `run --grid`, `margin` and `compare`. The scenario's random runs do not depend on it.",
+    keys: &[
+        key(
+            "effort",
+            Count { min: 1, max: crate::MOST_EFFORT },
+            "1",
+            "the runs that try to refute each answer, as a multiple of the default",
+        ),
+        key("seed", Count { min: 0, max: 1_000_000 }, "0", "chooses the random values of the search"),
     ],
 };
 

@@ -29,7 +29,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Format 3 has no outages, no margins, and nothing about single faults of a scenario.
 /// Format 4 requires nothing of the search, and has no `job` and no causes of margins.
 /// Up to format 6, no plan has format 5.
-/// Up to format 7, no search has `two_holders`, and no answer has the facts about its locks or a kind of job.
+/// Up to format 7, no search has `two_holders`, no margin has `survived`, `approximate` or `beside`, and no answer has
+/// the facts about its locks or a kind of job.
 pub const STORE_FORMAT: u32 = 8;
 
 /// The file `run.json`, which says what was run.

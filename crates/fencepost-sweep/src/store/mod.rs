@@ -37,6 +37,6 @@ pub use prune::{KEEP, KeepReason, Pruning, pruning};
 pub use read::case_head;
 pub use read::{CountedSweep, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep};
 pub use row_changes::{MarginChange, MarginTrend, RowChanges, SettingChange, is_longer_outage};
-pub use searches::{StoredMargin, StoredSearch};
+pub use searches::{OtherFault, StoredMargin, StoredSearch};
 pub use text_renderer::TextRenderer;
 pub use write::{MeasurementScope, Store};

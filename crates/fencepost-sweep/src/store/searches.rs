@@ -67,6 +67,24 @@ pub struct StoredMargin {
     pub widened_by: Vec<String>,
     /// The number of runs that the halving took.
     pub runs: u64,
+    /// The number of runs on the safe side, none of which did the harm. `None` up to format 7.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub survived: Option<u64>,
+    /// Whether runs were still moving the margin when the search ended.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub approximate: bool,
+    /// The faults of other kinds that the failing run needs too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub beside: Vec<OtherFault>,
+}
+
+/// A fault that a harm needs beside the one whose size a margin gives.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct OtherFault {
+    /// Its kind.
+    pub fault: String,
+    /// Its size in the failing run; `None` if it has none.
+    pub size: Option<u64>,
 }
 
 impl StoredMargin {
@@ -80,6 +98,13 @@ impl StoredMargin {
         self.safe.filter(|safe| Some(*safe) < self.breaks).unwrap_or(0)
     }
 
+    /// The size on which a guard can rely. Another search may find a smaller value for an approximate margin, so only half
+    /// of that counts.
+    #[doc(hidden)]
+    pub fn dependable(&self) -> u64 {
+        if self.approximate { self.tolerated() / 2 } else { self.tolerated() }
+    }
+
     /// Whether this margin is smaller than `other` by more than the precision of the search, which is 5 %. The search for
     /// `other` had faults up to `tried`.
     #[doc(hidden)]
@@ -88,6 +113,9 @@ impl StoredMargin {
         let (size, other_size) = (self.tolerated(), other.tolerated());
         if faults != other_faults {
             return faults < other_faults && size < tried.0.max(1);
+        }
+        if other.approximate {
+            return size < other.dependable();
         }
         // A margin has two digits, so the true size may be up to a tenth larger.
         let largest_true_size = other.breaks.unwrap_or(0).min(other_size + other_size / 10);

@@ -1,12 +1,14 @@
 //! Finds the fewest faults that do a harm, and the size from which they do it.
 //!
 //! The interval is halved with one failing candidate. Then every other candidate that may do the harm is run at the safe
-//! size. If one fails there, it takes over.
+//! size. If one fails there, it takes over. The attack on the result may find a further one, and then the halving begins again.
 
-mod challenges;
+mod other_starts;
 
-use super::candidate::{BATCH, Candidate, Purpose, Runner};
+use super::candidate::Candidate;
 use super::faults::{is_crash, origin, size_of};
+use super::refute::{Attack, Claim, Margin, SafeSizes, Verdict};
+use super::runner::{BATCH, Purpose, Runner};
 use super::survey::{SERIES, Survey, affordable};
 use super::tenures::Tenures;
 use super::trial::broken_in;
@@ -21,6 +23,9 @@ const TRIMMED: usize = 4;
 /// The number of faults that are taken away one by one. Of more, halves are taken away first.
 const FEW_FAULTS: usize = 8;
 
+/// A later candidate seldom gains much, so its halving begins with the interval divided by this.
+const SHORT_STEP: u64 = 8;
+
 /// The distance between the safe and the failing size at which the halving ends.
 #[derive(Clone, Copy, Debug)]
 pub enum Precision {
@@ -31,6 +36,8 @@ pub enum Precision {
 
 /// A size at which a candidate fails, and the nearest one at which nothing is known to.
 struct Edge {
+    /// The other end of the safe sizes.
+    far: u64,
     safe: u64,
     breaks: u64,
     lead: Candidate,
@@ -43,6 +50,8 @@ struct Narrower<'r, 'a> {
     question: Question<'r>,
     /// The candidates of the survey that do the harm.
     failing: Vec<Candidate>,
+    /// The far ends of the safe sides on which the suspects have run.
+    checked: BTreeSet<u64>,
 }
 
 /// `None` if no candidate of the survey does the harm.
@@ -52,21 +61,17 @@ pub(super) fn limit(
     survey: &Survey,
     question: Question<'_>,
 ) -> Result<Option<Limit>, String> {
-    let does_harm = |it: &&Candidate| runner.known(it).is_some_and(|outcome| outcome.does(question.harm));
+    let does_harm = |it: &&Candidate| runner.has_done(it, question.harm);
     let failing = Vec::from_iter(survey.failing.iter().filter(does_harm).cloned());
     if failing.is_empty() {
         return Ok(None);
     }
-    let is_rare = survey.is_rare(&failing);
-    let mut narrower = Narrower { runner, tenures, survey, question, failing };
+    let mut narrower = Narrower { runner, tenures, survey, question, failing, checked: BTreeSet::new() };
     let lead = narrower.with_fewest_faults()?;
-    let Some(kind) = narrower.varied_kind(&lead) else { return narrower.limit(&lead, None, None).map(Some) };
-    let edge = narrower.edge(lead, kind)?;
-    let lead = narrower.trimmed(edge.lead)?;
-    let is_needed = narrower.runner.count(&lead, kind) > 0;
-    let safe = (edge.safe != edge.breaks && is_needed && !is_rare).then_some(edge.safe);
-    let kind = if is_needed { Some(kind) } else { narrower.varied_kind(&lead) };
-    narrower.limit(&lead, kind, safe).map(Some)
+    match narrower.varied_kind(&lead) {
+        Some(kind) => narrower.unrefuted(lead, kind).map(Some),
+        None => narrower.limit(&lead, None, None).map(Some),
+    }
 }
 
 /// The runs of earlier questions that did this harm with these sizes, and with at most so many faults of this kind.
@@ -76,16 +81,47 @@ pub(super) fn failed_before<'r>(
     (kind, most): (FaultKind, usize),
     sizes: RangeInclusive<u64>,
 ) -> impl Iterator<Item = &'r Candidate> {
-    runner.failed_in_narrowing.iter().filter(move |candidate| {
+    runner.tried.iter().filter(move |candidate| {
         runner.size(candidate, kind).is_some_and(|size| sizes.contains(&size))
             && (1..=most).contains(&runner.count(candidate, kind))
-            && runner.known(candidate).is_some_and(|outcome| outcome.does(harm))
+            && runner.has_done(candidate, harm)
     })
 }
 
 impl Narrower<'_, '_> {
     fn fails(&mut self, candidate: &Candidate) -> Result<bool, String> {
         self.runner.does(candidate, self.question.harm)
+    }
+
+    /// Narrows from the lead, and again from each run that refutes the result.
+    fn unrefuted(&mut self, mut lead: Candidate, kind: FaultKind) -> Result<Limit, String> {
+        let mut attack = Attack::new(self.runner, self.survey.only_drawn(&self.failing));
+        loop {
+            let edge = self.edge(lead, kind)?;
+            let shortest = self.trimmed(edge.lead.clone())?;
+            let faults = self.runner.count(&shortest, kind);
+            if faults == 0 {
+                return self.limit(&shortest, self.varied_kind(&shortest), None);
+            }
+            let safe = (edge.safe != edge.breaks).then_some(SafeSizes { edge: edge.safe, far: edge.far });
+            let is_luck =
+                |it: &SafeSizes| it.edge < edge.breaks && it.edge <= noise(&self.runner.stage.written, kind);
+            let margin = Margin { kind, faults, safe: safe.filter(|it| !is_luck(it)) };
+            let claim = Claim { harm: self.question.harm, sizes: self.question.sizes, margin: Some(margin) };
+            match attack.refute(self.runner, self.tenures, &claim)? {
+                Verdict::Refuted(hit) => lead = self.summed(hit.candidate)?,
+                Verdict::Upheld { is_approximate } => {
+                    let limit = self.limit(&shortest, Some(kind), safe.map(|it| it.edge))?;
+                    return Ok(Limit { survived: claim.runs(self.runner), is_approximate, ..limit });
+                }
+            }
+        }
+    }
+
+    /// The candidate with one jump for each clock, if it still fails then.
+    fn summed(&mut self, candidate: Candidate) -> Result<Candidate, String> {
+        let summed = candidate.with_faults(with_jumps_summed(&candidate.faults));
+        Ok(if !summed.faults.is_empty() && self.fails(&summed)? { summed } else { candidate })
     }
 
     fn with_fewest_faults(&mut self) -> Result<Candidate, String> {
@@ -101,8 +137,7 @@ impl Narrower<'_, '_> {
                 break;
             }
         }
-        let summed = best.with_faults(with_jumps_summed(&best.faults));
-        Ok(if self.fails(&summed)? { summed } else { best })
+        self.summed(best)
     }
 
     /// The candidate without the faults that it does not need. Those of an axis belong together.
@@ -167,14 +202,13 @@ impl Narrower<'_, '_> {
 
     /// The candidates that may do the harm at a size at which the lead does not, with no more faults than it has.
     fn suspects(&self, lead: &Candidate, kind: FaultKind) -> Vec<Candidate> {
-        let Survey { watched, harmful, crowds, crowds_with_other_faults, .. } = self.survey;
+        let Survey { watched, harmful, crowds, .. } = self.survey;
         let akin = watched.iter().filter(|(_, class)| class.is_some_and(|it| harmful.contains(&it)));
         let all = self
             .failing
             .iter()
             .chain(akin.map(|(candidate, _)| candidate))
-            .chain(crowds)
-            .chain(crowds_with_other_faults);
+            .chain(crowds.iter().filter(|_| self.runner.is_sampled));
         let most = self.runner.count(lead, kind);
         let mut seen = BTreeSet::new();
         let all =
@@ -203,8 +237,15 @@ impl Narrower<'_, '_> {
         known.extend(failed_before(self.runner, self.question.harm, (kind, most), sizes).filter_map(sized));
         let (breaks, lead) =
             known.iter().min_by_key(|(size, _)| size.abs_diff(limit)).expect("the lead has a size").clone();
-        let mut edge = self.halved(Edge { safe: limit, breaks, lead }, kind, 1)?;
-        edge = self.challenged(edge, limit, kind, suspects)?;
+        let is_first = self.checked.insert(limit);
+        let mut edge = self.halved(
+            Edge { far: limit, safe: limit, breaks, lead },
+            kind,
+            if is_first { 1 } else { SHORT_STEP },
+        )?;
+        if is_first {
+            edge = self.at_all_starts(edge, kind, suspects)?;
+        }
         let is_on_safe_side =
             |size: u64| edge.safe != edge.breaks && size.abs_diff(limit) <= edge.safe.abs_diff(limit);
         assert!(!known.iter().any(|(size, _)| is_on_safe_side(*size)), "a failing run lies on the safe side");
@@ -212,22 +253,18 @@ impl Narrower<'_, '_> {
     }
 
     /// Runs the suspects at the safe size, and narrows again with each that fails there.
-    fn confirmed(
-        &mut self,
-        mut edge: Edge,
-        limit: u64,
-        kind: FaultKind,
-        suspects: &[Candidate],
-    ) -> Result<Edge, String> {
+    fn confirmed(&mut self, mut edge: Edge, kind: FaultKind, suspects: &[Candidate]) -> Result<Edge, String> {
         for batch in suspects.chunks(BATCH) {
             while edge.safe != edge.breaks {
                 let at_safe = Vec::from_iter(batch.iter().map(|it| self.runner.resized(it, kind, edge.safe)));
                 self.runner.run(&at_safe, Purpose::Narrow)?;
-                let fails =
-                    |it: &Candidate| self.runner.known(it).is_some_and(|it| it.does(self.question.harm));
+                let fails = |it: &Candidate| self.runner.has_done(it, self.question.harm);
                 let Some(lead) = at_safe.into_iter().find(fails) else { break };
-                // A later candidate seldom gains much, so its first step is short.
-                edge = self.halved(Edge { safe: limit, breaks: edge.safe, lead }, kind, 8)?;
+                edge = self.halved(
+                    Edge { far: edge.far, safe: edge.far, breaks: edge.safe, lead },
+                    kind,
+                    SHORT_STEP,
+                )?;
             }
         }
         Ok(edge)
@@ -293,6 +330,7 @@ impl Narrower<'_, '_> {
             wanted.min_by_key(|(name, run)| severity(name, run.violation.standing == Standing::Inside));
         let (property, run) = worst.map(|(name, run)| (*name, run.clone())).expect("the lead does the harm");
         let broken = outcome.broken.clone();
+        self.runner.at_limits.push(lead.clone());
         if !run.violation.ends_the_run() && !self.runner.is_over() {
             let again = self.runner.target.run(&run.plan, false)?;
             self.runner.has_unrepeatable_run |=
@@ -307,6 +345,8 @@ impl Narrower<'_, '_> {
             property,
             run,
             broken,
+            survived: 0,
+            is_approximate: false,
         })
     }
 }

@@ -3,21 +3,25 @@
 
 mod crowds;
 mod early_starts;
-mod near_misses;
 mod several_faults;
 
+pub(super) use crowds::crowd;
+
 use super::Sizes;
-use super::candidate::{Aim, Candidate, Purpose, Runner};
-use super::ends::{End, digest};
+use super::candidate::{Aim, Candidate};
+use super::ends::{Class, End};
 use super::faults::{RangedFault, is_crash, origin};
+use super::refute::{Attack, Claim, Hit, Verdict};
+use super::runner::{Outcome, Purpose, Runner};
 use super::starts::{PlaceSample, Start};
 use super::tenures::{Tenure, Tenures};
-use fencepost_model::{PlannedFault, Span, Target, property_name};
+use fencepost_model::{PlannedFault, Target, property_name};
+use fencepost_sweep::Harm;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-/// The number of candidates, the nearest to harm first, that are repeated in all tenures or get a further fault.
+/// The number of candidates, the nearest to harm first, that get a further fault.
 const LEADS: usize = 3;
 /// The number of candidates in each round for real programs, whose runs take seconds.
 const REAL_ROUND: usize = 24;
@@ -31,15 +35,13 @@ pub(super) struct Survey {
     /// The candidates that broke anything, in the order of their runs.
     pub failing: Vec<Candidate>,
     /// The candidates whose faults were watched, each with the class of the events that followed.
-    pub watched: Vec<(Candidate, Option<u64>)>,
+    pub watched: Vec<(Candidate, Option<Class>)>,
     /// The classes in which a fault of some size broke anything.
-    pub harmful: BTreeSet<u64>,
-    /// The candidates in which a holder outlasted its lock.
-    pub overrunning: Vec<Candidate>,
+    pub harmful: BTreeSet<Class>,
+    /// Those of them that the attack has drawn.
+    drawn: Vec<Hit>,
     /// The runs with all of the scenario's clients, and with faults at their drawn times.
     pub crowds: Vec<Candidate>,
-    /// For an axis, a crowd keeps one of its faults. These are the same runs with another one, as the grid tries them.
-    pub crowds_with_other_faults: Vec<Candidate>,
 }
 
 struct Surveyor<'r, 'a> {
@@ -48,9 +50,9 @@ struct Surveyor<'r, 'a> {
     sizes: Sizes,
     survey: Survey,
     /// All candidates with placed faults so far, each with its class.
-    tried: Vec<(Candidate, Option<u64>)>,
+    tried: Vec<(Candidate, Option<Class>)>,
     /// The ends that were tried, each with the effects or the step for which it was.
-    ends: BTreeSet<(u64, End)>,
+    ends: BTreeSet<(Class, End)>,
 }
 
 impl Survey {
@@ -65,20 +67,34 @@ impl Survey {
         let mut surveyor = Surveyor { runner, tenures, sizes, survey: Survey::default(), tried, ends };
         surveyor.single_faults(sample)?;
         if sample == PlaceSample::All {
-            surveyor.near_misses()?;
-            surveyor.before_last_write()?;
             surveyor.early_starts()?;
-            surveyor.overruns()?;
         }
         surveyor.several_faults()?;
         surveyor.crowds(seeds)?;
         Ok(surveyor.survey)
     }
 
-    /// Whether only crowds fail, and less than one in a hundred. Then passing runs say nothing about a size.
-    pub fn is_rare(&self, failing: &[Candidate]) -> bool {
-        let is_crowd = |it: &Candidate| self.crowds.iter().any(|crowd| crowd.key() == it.key());
-        failing.len() * 100 < self.crowds.len() && failing.iter().all(is_crowd)
+    /// Attacks the claim that no further harm is done. Beside a harm to safety, milder ones do not matter.
+    pub fn attack(&mut self, runner: &mut Runner<'_>, tenures: &Tenures, sizes: Sizes) -> Result<(), String> {
+        let mut attack = Attack::new(runner, None);
+        loop {
+            let outcomes = self.failing.iter().filter_map(|candidate| runner.known(candidate));
+            let done = BTreeSet::from_iter(outcomes.flat_map(Outcome::harms));
+            if done.contains(&Harm::Data) && done.contains(&Harm::Exclusion) {
+                return Ok(());
+            }
+            let is_unsafe = done.first().is_some_and(|worst| *worst <= Harm::Exclusion);
+            let is_open = |harm: Harm| !done.contains(&harm) && (harm <= Harm::Exclusion || !is_unsafe);
+            let claim = Claim { harm: &|property| is_open(Harm::of_property(property)), sizes, margin: None };
+            let Verdict::Refuted(hit) = attack.refute(runner, tenures, &claim)? else { return Ok(()) };
+            self.failing.push(hit.candidate.clone());
+            self.drawn.push(hit);
+        }
+    }
+
+    /// The hit that found the first of these failing candidates; `None` if the enumeration has found that one.
+    pub fn only_drawn(&self, failing: &[Candidate]) -> Option<&Hit> {
+        self.drawn.iter().find(|hit| failing.first().is_some_and(|first| first.key() == hit.candidate.key()))
     }
 
     pub fn with_failing_of(&self, other: &Survey) -> Survey {
@@ -92,7 +108,7 @@ impl Surveyor<'_, '_> {
         let unstruck =
             |tenure: &Tenure| Candidate::unaimed(tenure.world.clone(), tenure.fixed_faults(self.sizes));
         let unstruck = Vec::from_iter(self.tenures.all.iter().map(unstruck));
-        self.watch_and_end(unstruck, false)?;
+        self.watch_and_end(unstruck)?;
         let mut redundant = BTreeSet::new();
         for tenure in self.tenures.chosen.iter().map(|index| &self.tenures.all[*index]) {
             for group in 0..self.runner.faults.groups.len() {
@@ -102,7 +118,7 @@ impl Surveyor<'_, '_> {
                     near.retain(|it| !redundant.contains(&it.aim));
                     far.retain(|it| !redundant.contains(&it.aim));
                 }
-                self.watch_and_end(sample.of([&near[..], &far].concat()).collect(), false)?;
+                self.watch_and_end(sample.of([&near[..], &far].concat()).collect())?;
                 redundant.extend(self.redundant(&near));
             }
         }
@@ -139,8 +155,8 @@ impl Surveyor<'_, '_> {
     }
 
     /// Runs the candidates, whose faults have their largest sizes, and then ends each fault at the moments that matter.
-    /// An end is tried once for each set of effects, unless `is_thorough`.
-    fn watch_and_end(&mut self, mut watched: Vec<Candidate>, is_thorough: bool) -> Result<(), String> {
+    /// An end is tried once for each set of effects.
+    fn watch_and_end(&mut self, mut watched: Vec<Candidate>) -> Result<(), String> {
         watched = self.affordable(watched);
         // Record the shortest crash too, because a quick restart causes events that a long crash never shows.
         let short = Vec::from_iter(watched.iter().filter_map(|it| self.with_shortest_crash(it)));
@@ -152,10 +168,10 @@ impl Surveyor<'_, '_> {
             for (end, shorter) in self.ends_of(&candidate) {
                 let scope = match (end, &candidate.aim) {
                     // Retransmissions count from the message that the fault holds up first.
-                    (End::Retransmission(_), Some(aim)) if aim.step.has_message() => Some(digest(aim)),
+                    (End::Retransmission(_), Some(aim)) if aim.step.has_message() => Some(Class::of(aim)),
                     _ => effects,
                 };
-                if scope.is_some_and(|scope| self.ends.insert((scope, end))) || is_thorough {
+                if scope.is_some_and(|scope| self.ends.insert((scope, end))) {
                     ended.push((shorter, class));
                 }
             }
@@ -198,36 +214,33 @@ impl Surveyor<'_, '_> {
         all.find(|it| origin(&it.largest) == origin(fault)).map_or((0, 0), |it| it.range(self.sizes))
     }
 
-    fn class_of(&self, candidate: &Candidate) -> Option<u64> {
+    fn class_of(&self, candidate: &Candidate) -> Option<Class> {
         let course = self.runner.known(candidate)?.courses.iter().flatten().next_back()?;
-        Some(digest((course.class, candidate.aim.as_ref().map(|aim| aim.group))))
+        Some(Class::of((course.class, candidate.aim.as_ref().map(|aim| aim.group))))
     }
 
     /// Equal for faults that begin in the same phase of a tenure, and cause the same kinds of unusual events.
-    fn effects_of(&self, candidate: &Candidate) -> Option<u64> {
+    fn effects_of(&self, candidate: &Candidate) -> Option<Class> {
         let course = self.runner.known(candidate)?.courses.iter().flatten().next_back()?;
         let Some(aim) = &candidate.aim else { return Some(course.class) };
         let usual = &self.tenure_of(candidate)?.usual;
-        Some(digest((aim.group, aim.step.phase, Vec::from_iter(course.kinds.difference(usual)))))
+        Some(Class::of((aim.group, aim.step.phase, Vec::from_iter(course.kinds.difference(usual)))))
     }
 
     fn tenure_of(&self, candidate: &Candidate) -> Option<&Tenure> {
         self.tenures.all.iter().find(|tenure| Arc::ptr_eq(&tenure.world, &candidate.world))
     }
 
-    fn judge(&mut self, candidates: Vec<(Candidate, Option<u64>)>) -> Result<(), String> {
+    fn judge(&mut self, candidates: Vec<(Candidate, Option<Class>)>) -> Result<(), String> {
         self.runner.run(&Vec::from_iter(candidates.iter().map(|(it, _)| it.clone())), Purpose::Judge)?;
         candidates.into_iter().for_each(|(candidate, class)| self.note(candidate, class));
         Ok(())
     }
 
-    fn note(&mut self, candidate: Candidate, class: Option<u64>) {
+    fn note(&mut self, candidate: Candidate, class: Option<Class>) {
         if self.runner.known(&candidate).is_some_and(|outcome| !outcome.broken.is_empty()) {
             self.survey.failing.push(candidate.clone());
             self.survey.harmful.extend(class);
-        }
-        if self.runner.known(&candidate).is_some_and(|outcome| outcome.overrun(&|_| true) > Span::ZERO) {
-            self.survey.overrunning.push(candidate.clone());
         }
         self.tried.push((candidate, class));
     }
@@ -237,11 +250,11 @@ impl Surveyor<'_, '_> {
     }
 
     /// The wanted candidates that came nearest to damage, each from another step. Runs that went as usual are left out.
-    fn leads(&self, is_wanted: impl Fn(&Candidate) -> bool) -> Vec<(Candidate, Option<u64>)> {
-        let nearness = |(candidate, _): &&(Candidate, Option<u64>)| {
+    fn leads(&self, is_wanted: impl Fn(&Candidate) -> bool) -> Vec<(Candidate, Option<Class>)> {
+        let nearness = |(candidate, _): &&(Candidate, Option<Class>)| {
             let outcome =
                 self.runner.known(candidate).filter(|it| it.is_disturbed || !it.broken.is_empty())?;
-            let worst = outcome.worst().map_or(usize::MAX, |harm| harm as usize);
+            let worst = outcome.harms().min().map_or(usize::MAX, |harm| harm as usize);
             Some((worst, Reverse(outcome.broken.len()), Reverse(outcome.longest_outage)))
         };
         let mut all =
@@ -267,7 +280,7 @@ pub(super) fn affordable<T>(runner: &Runner<'_>, all: Vec<T>) -> Vec<T> {
 }
 
 /// One fault with its largest size, beside the fixed faults of the tenure.
-fn strike(
+pub(super) fn strike(
     runner: &Runner<'_>,
     tenure: &Tenure,
     (group, fault): (usize, &RangedFault),
@@ -277,25 +290,11 @@ fn strike(
     let (_, most) = fault.range(sizes);
     let client = runner.faults.axis.map(|_| tenure.client.as_str());
     let mut placed = start.place(fault.against(&tenure.client, &tenure.world.plan), client);
-    placed.name = origin(&placed).to_owned();
+    placed.name = origin(&placed).to_string();
     let kind = placed.what.kind();
     let faults = [tenure.fixed_faults(sizes), vec![placed]].concat();
     let aim = Some(Aim { group, step: start.step.clone() });
     runner.resized(&Candidate { world: tenure.world.clone(), faults, aim, began: Some(start.at) }, kind, most)
-}
-
-/// The last fault of a candidate at the same step of every recorded tenure, with its largest size.
-pub(super) fn in_all_tenures(
-    runner: &Runner<'_>,
-    tenures: &Tenures,
-    lead: &Candidate,
-    sizes: Sizes,
-) -> Vec<Candidate> {
-    if lead.aim.is_none() {
-        return Vec::new();
-    }
-    let in_tenure = |(nth, tenure): (usize, &Tenure)| at_same_step(runner, tenure, lead, nth, sizes);
-    tenures.all.iter().enumerate().filter_map(in_tenure).collect()
 }
 
 /// The last fault of a candidate in another tenure, on the `nth` of its targets. `None` if the tenure lacks its step.

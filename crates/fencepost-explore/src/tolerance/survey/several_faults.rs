@@ -1,13 +1,12 @@
 //! Candidates with more than one fault.
 
 use super::{Surveyor, by_involvement};
-use crate::tolerance::candidate::{Candidate, Purpose, Runner};
-use crate::tolerance::faults::{duration, is_crash, origin, size_of};
+use crate::tolerance::candidate::Candidate;
+use crate::tolerance::faults::{MOST_FAULTS, duration, is_crash, origin, size_of};
+use crate::tolerance::runner::{Purpose, Runner};
 use fencepost_model::{Instant, Placement, PlannedFault, Span};
 use std::collections::BTreeSet;
 
-/// The most faults in one candidate that the search places.
-const MOST_FAULTS: usize = 5;
 /// The share of the time until a lock expires for which a repeated fault lasts, in millionths. The next expiry may come
 /// sooner, for example after a quicker election.
 const BEFORE_EXPIRY: u64 = 900_000;
@@ -18,10 +17,11 @@ impl Surveyor<'_, '_> {
         let mut seen = BTreeSet::new();
         let is_new = |it: &&Candidate| {
             let size = it.faults.last().and_then(|fault| size_of(&fault.what));
-            it.aim.is_some() && seen.insert((self.effects_of(it), it.key().0, size))
+            it.aim.is_some() && seen.insert((self.effects_of(it), it.key().world, size))
         };
         let first = Vec::from_iter(self.survey.watched.iter().map(|(it, _)| it).filter(is_new).cloned());
         let Some(mut count) = first.first().map(|it| it.faults.len()) else { return Ok(()) };
+        self.one_after_another()?;
         let mut repeated = [first.clone(), self.before_expiry(&first)].concat();
         let (mut spread, mut overlapping) = (first.clone(), first);
         for _ in 1..MOST_FAULTS {
@@ -43,6 +43,20 @@ impl Surveyor<'_, '_> {
             count += 1;
         }
         Ok(())
+    }
+
+    /// Begins each other fault of the file just before a watched one ends.
+    fn one_after_another(&mut self) -> Result<(), String> {
+        let chained = |(first, _): &(Candidate, _)| {
+            let (last, began) = first.faults.last().zip(first.began)?;
+            let ends = (began.since(Instant::START) + duration(&last.what)).saturating_sub(Span(1));
+            let mut seen = BTreeSet::from([origin(last)]);
+            let mut all = self.with_another(first, &Placement::At(ends));
+            all.retain(|it| it.faults.last().is_some_and(|added| seen.insert(origin(added))));
+            Some(all)
+        };
+        let all = self.survey.watched.iter().filter(|_| !self.has_damage()).filter_map(chained).flatten();
+        self.judge(self.affordable(all.map(|candidate| (candidate, None)).collect()))
     }
 
     /// The faults that end shortly before they cost a holder its lock. A new leader starts the lease again, so several of
@@ -73,7 +87,7 @@ impl Surveyor<'_, '_> {
     fn repeated(&self, candidate: &Candidate, overlaps: bool) -> Option<Candidate> {
         let last = candidate.faults.last()?;
         let is_same = |it: &Candidate| it.faults.last().is_some_and(|added| added.what == last.what);
-        let (lasts, gap) = (duration(&last.what), self.runner.faults.written.get(origin(last))?.gap);
+        let (lasts, gap) = (duration(&last.what), self.runner.faults.written.get(&origin(last))?.gap);
         let after = match overlaps {
             true => Some(gap).filter(|gap| *gap < lasts)?,
             // A crash needs a victim that is running again, and a pause has to begin before the last one ends.
@@ -115,12 +129,7 @@ impl Surveyor<'_, '_> {
                 let (least, most) = ranged.range(self.sizes);
                 let is_alike = ranged.largest.what.kind() == last.what.kind();
                 let size = self.runner.size(candidate, last.what.kind()).filter(|_| is_alike).unwrap_or(most);
-                let name = format!("{}.{}", origin(&ranged.largest), candidate.faults.len() + 1);
-                choices.push(PlannedFault {
-                    name,
-                    place: place.clone(),
-                    ..ranged.sized(size.clamp(least, most))
-                });
+                choices.push(PlannedFault { place: place.clone(), ..ranged.sized(size.clamp(least, most)) });
             }
         }
         choices.retain(|fault| faults.allows(fault, &candidate.faults, target.lease()));
@@ -130,10 +139,7 @@ impl Surveyor<'_, '_> {
             fencepost_sweep::signed_size(&fault.what) == fencepost_sweep::signed_size(&last.what)
         };
         choices.sort_by_key(|fault| (!is_like_last(fault), is_repeat(fault)));
-        choices
-            .into_iter()
-            .map(|fault| candidate.with_faults([&candidate.faults[..], &[fault]].concat()))
-            .collect()
+        choices.into_iter().map(|fault| candidate.with_another(fault)).collect()
     }
 }
 

@@ -1,5 +1,6 @@
 //! Report section: the sizes between which each lock begins to break, and the run that shows it.
 
+use crate::formatting::counted;
 use crate::grid::margin;
 use crate::page::ReportContext;
 use fencepost_explore::grid::{Cell, GridLock};
@@ -18,7 +19,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     (!scenarios.is_empty()).then(|| html! {
         p {
             "The size of each fault was halved down to two neighbours: at one a run fails, and at the other the search "
-            "finds nothing. A margin holds for the leases and the work of its scenario."
+            "finds nothing. Drawn runs then tried to refute the safe side. A margin holds for the leases and the work of "
+            "its scenario. The mark " (margin::APPROXIMATE.0) " means that " (margin::APPROXIMATE.1) "."
         }
         @for (title, rows) in scenarios { h3 { (title) } dl.words.margins { @for row in rows { (row) } } }
     })
@@ -31,6 +33,7 @@ fn row(lock: &GridLock, cell: &Cell) -> Option<Markup> {
         dd {
             strong { (margin::long(cell)?) } ": " (lock.head.describe(&found.property))
             @if let Some(breaks) = found.safe.and(found.breaks) { " at " (margin::size(found, breaks)) }
+            @if let Some(runs) = found.safe.and(found.survived) { ". The safe side survived " (counted(runs, "run")) }
             ". " code { "fencepost replay " (quoted(case)) }
         }
     })

@@ -3,6 +3,7 @@
 use super::assumed::MISTAKES;
 use super::lock_table::COMPARISON;
 use super::{Code, Comparison, ShortAnswer, charts};
+use crate::formatting::counted;
 use crate::formatting::with_units_joined;
 use crate::grid::short::OUTAGE;
 use crate::page::format::sentence;
@@ -59,6 +60,7 @@ impl ShortAnswer<'_> {
                     @for cell in grid.columns.iter().map(|(_, cells)| &cells[row]) {
                         td class={ "is-" (class(cell.tone)) } {
                             a class=(class(cell.tone)) href=[cell.worst.map(|it| format!("#{}", anchor(it)))] { (cell.text) }
+                            @if let Some(runs) = cell.survived { small.survived { "survived " (counted(runs, "run")) } }
                         }
                     }
                     td { (with_units_joined(&grid.outage_text(row), "\u{a0}")) }

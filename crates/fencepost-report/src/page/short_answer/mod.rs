@@ -22,6 +22,7 @@ pub use terminal::{after_table, job_table, short_answer, story_command};
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::ci::review;
 use crate::formatting::{as_set, distinct};
+use crate::grid::margin::APPROXIMATE;
 use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
 use crate::grid::short::{AT_RISK, QUESTION, ShortGrid};
@@ -29,6 +30,7 @@ use crate::grid::{settings, words};
 use choice::gate_of;
 use differences::Difference;
 use fencepost_explore::grid::{FaultFamily, GridTable};
+use fencepost_job::Tolerated;
 use fencepost_job::{Choice, FaultHeadroom, HazardFacts, JobAnswer, JobKind, Pick};
 use fencepost_model::Gate;
 use fixes::Code;
@@ -250,6 +252,14 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
     all.extend(
         job.untested_workload.iter().map(|name| format!("The table is not about your workload `{name}`.")),
     );
+    let results = job.rows.iter().flat_map(|row| {
+        let columns = row.limits.of_data().map(|it| &it.tolerated);
+        columns.chain(row.two_holders.iter().map(|it| &it.tolerated))
+    });
+    if results.into_iter().any(|it| matches!(it, Tolerated::Margin(margin) if margin.approximate)) {
+        let (mark, meaning) = APPROXIMATE;
+        all.push(format!("The mark {mark} means that {meaning}. `--effort 4` searches further."));
+    }
     all.extend(distinct(&job.notes).into_iter().map(|note| format!("Note: {note}.")));
     all
 }

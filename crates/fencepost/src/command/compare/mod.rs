@@ -22,7 +22,7 @@ use fencepost_job::file::is_job;
 use fencepost_job::{Request, Wanted, named_variants};
 use fencepost_model::Span;
 use fencepost_report::ci::refusal_annotations;
-use fencepost_scenario::Job;
+use fencepost_scenario::{Job, MOST_EFFORT};
 use fencepost_sweep::{Catalogue, Refused, Seeds};
 use guard::GuardArgs;
 use own_values::OwnValue;
@@ -78,6 +78,9 @@ pub(crate) struct CompareArgs {
     /// Number of seeds (`500`) or a range (`50..100`) for each scenario [default: 3, or 30 for differences]
     #[arg(long, value_name = "N|A..B")]
     pub seeds: Option<Seeds>,
+    /// Try this many times as hard to refute each margin and each `safe` [default: 1]
+    #[arg(long, value_name = "N", value_parser = clap::value_parser!(u64).range(1..=MOST_EFFORT))]
+    pub effort: Option<u64>,
     /// Output format [default: pretty]
     #[arg(long, value_enum)]
     pub format: Option<RunFormat>,
@@ -146,6 +149,7 @@ impl CompareArgs {
             Vec::from_iter(times.into_iter().filter_map(|(name, time)| Some((name, time?.to_string()))));
         options.extend(job.servers.map(|count| ("servers", count.to_string())));
         options.extend(job.workload.map(|name| ("workload", name.to_owned())));
+        options.extend(self.effort.map(|effort| ("effort", effort.to_string())));
         options.extend(self.own_values.iter().map(|it| ("set", it.to_string())));
         let quoted = |word: &str| quoted_path(Path::new(word));
         let names = self.names().into_iter().map(|name| format!(" {}", quoted(name)));
@@ -164,7 +168,8 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     let has_numbers = job != Job::default() || !args.own_values.is_empty();
     let wants_page =
         args.format.is_some() || args.html.is_some() || args.out.is_some() || args.junit.is_some();
-    let is_for_job = names.len() > 1 || has_numbers || wants_page || args.guard.is_used();
+    let is_for_job =
+        names.len() > 1 || has_numbers || wants_page || args.guard.is_used() || args.effort.is_some();
     if args.reference.is_some() && is_for_job {
         let message = "`--with` takes one lock of your own, and neither the numbers of a job nor an output";
         return Err(Refused::bad(message, "name all locks without `--with`").into());
@@ -204,6 +209,7 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
             request
         }
     };
+    request.set_effort(args.effort);
     request.command = Some(args.command(&job));
     job::compare(catalogue, args, &request, supervision)
 }

@@ -1,0 +1,101 @@
+//! Attacks an answer with drawn plans, until one refutes it or many in a row have failed to.
+//!
+//! Nothing here knows a lock or a kind of fault. A miss is mended in `variation.rs`, by varying a further value of a plan.
+
+mod claim;
+mod dice;
+mod patience;
+mod pool;
+mod variation;
+
+pub(super) use claim::{Claim, Margin, SafeSizes, Upheld};
+
+use super::candidate::Candidate;
+use super::runner::{BATCH, Purpose, Runner};
+use super::tenures::Tenures;
+use dice::Dice;
+use patience::Patience;
+use pool::Pool;
+use variation::Drawer;
+
+/// One of so many plans is drawn afresh. The others are variations of leads.
+const FRESH: u64 = 6;
+
+/// The attack on the answers to one question. Each answer that it refutes is followed by a more cautious one.
+pub(super) struct Attack {
+    dice: Dice,
+    patience: Patience,
+}
+
+/// A run that refutes a claim.
+#[derive(Clone)]
+pub(super) struct Hit {
+    pub candidate: Candidate,
+    /// The steps of the simulator that it took to find.
+    pub cost: u64,
+}
+
+pub(super) enum Verdict {
+    Refuted(Hit),
+    Upheld { is_approximate: bool },
+}
+
+impl Attack {
+    /// `found_by` is the first run with the harm, if the enumeration has none.
+    pub fn new(runner: &Runner<'_>, found_by: Option<&Hit>) -> Attack {
+        let patience = Patience::new(runner.effort(), found_by.map(|hit| hit.cost));
+        Attack { dice: Dice::new(runner.seed(0)), patience }
+    }
+
+    pub fn refute(
+        &mut self,
+        runner: &mut Runner<'_>,
+        tenures: &Tenures,
+        claim: &Claim<'_>,
+    ) -> Result<Verdict, String> {
+        self.patience.note_answer(claim.margin);
+        if claim.is_empty() || runner.is_sampled {
+            return Ok(Verdict::Upheld { is_approximate: false });
+        }
+        if let Some(earlier) = runner.upheld.iter().find(|earlier| earlier.implies(claim)) {
+            return Ok(Verdict::Upheld { is_approximate: earlier.is_approximate });
+        }
+        let mut pool = Pool::of(runner, claim);
+        // Sizes beyond the scenario's ranges are no finding about the scenario.
+        let purpose = if claim.margin.is_some() { Purpose::Narrow } else { Purpose::Judge };
+        while !runner.is_over() && self.patience.is_left(claim, pool.danger) {
+            let first_step = runner.steps;
+            let batch = self.draw_batch(runner, tenures, claim, &pool)?;
+            runner.run(&batch, purpose)?;
+            // A plan that could not be drawn counts too, so that the attack ends.
+            (0..BATCH).for_each(|_| self.patience.spend((runner.steps - first_step) / BATCH as u64));
+            if let Some(hit) = batch.iter().find(|it| runner.has_done(it, claim.harm)) {
+                return Ok(Verdict::Refuted(Hit { candidate: hit.clone(), cost: self.patience.in_vain }));
+            }
+            batch.iter().for_each(|candidate| pool.add(runner, claim, candidate));
+        }
+        let is_approximate = self.patience.is_too_short();
+        runner.upheld.push(Upheld::of(claim, is_approximate));
+        Ok(Verdict::Upheld { is_approximate })
+    }
+
+    fn draw_batch(
+        &mut self,
+        runner: &mut Runner<'_>,
+        tenures: &Tenures,
+        claim: &Claim<'_>,
+        pool: &Pool,
+    ) -> Result<Vec<Candidate>, String> {
+        let mut drawer = Drawer { runner, tenures, sizes: claim.sizes, dice: &mut self.dice };
+        let mut batch = Vec::new();
+        for _ in 0..BATCH {
+            let lead = pool.lead(drawer.dice).filter(|_| !drawer.dice.one_in(FRESH));
+            let Some(drawn) = drawer.draw(lead)? else { continue };
+            // In another run, only the start of a fault is aimed at a step.
+            let keeps_start = lead.is_none_or(|lead| lead.world.plan.key != drawn.world.plan.key);
+            batch.extend(claim.fitted(drawer.runner, &drawn, keeps_start, drawer.dice));
+        }
+        assert!(batch.iter().all(|it| claim.covers(runner, it)), "a plan outside the claim cannot refute it");
+        Ok(batch)
+    }
+}
