@@ -49,10 +49,8 @@ pub(super) const GO_LOCKFILE: Preset = Preset {
     options: &[MOUNT],
     convert: |options| Ok(mounted("pid", options)),
     warnings: |_| {
-        vec![
-            "after a crash, two processes may both delete the stale file and get the lock: use `flock`"
-                .to_owned(),
-        ]
+        let bug = "after a crash, two processes may both delete the stale file and get the lock. Use `flock`";
+        vec![format!("{}{bug}", Preset::KNOWN_BUG)]
     },
     not_modelled: &[
         "`TryLock` makes one attempt; the model polls, as callers have to",

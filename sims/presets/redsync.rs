@@ -89,9 +89,10 @@ fn warnings(options: &Settings) -> Vec<String> {
          lease of {lease} is already running: set `ContextTimeoutEnabled: true` in `redis.Options`"
     );
     let late_release = format!(
-        "all attempts of one `Lock` write the same value, and each failed one is released. A release that takes over \
-         {waits} can delete the key of a later attempt, so two clients hold the lock: pass `redsync.WithTries(1)`, \
-         and retry in a loop of your own"
+        "{}all attempts of one `Lock` write the same value, and each failed one is released. A release that takes \
+         over {waits} can delete the key of a later attempt, so two clients hold the lock. Pass \
+         `redsync.WithTries(1)`, and retry in a loop of your own",
+        Preset::KNOWN_BUG
     );
     (waits > meant)
         .then_some(ignored)

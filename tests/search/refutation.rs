@@ -66,3 +66,12 @@ fn a_lock_and_its_fenced_row_have_two_holders_from_the_same_size() {
     let [plain, fenced] = [safe(&cells[0]), safe(&cells[1])];
     assert!((plain / fenced - 1.0).abs() < 0.05, "{plain} and {fenced}");
 }
+
+/// Here the attack meets the late release of redsync, which breaks a promise of Redlock.
+#[test]
+#[ignore = "needs the gate"]
+fn a_library_with_a_known_bug_still_gets_its_fix() {
+    let output = TempProject::new().run("compare redsync --lease 3s --work 240ms --latency 5ms --servers 5");
+    assert!(output.stdout.contains("Keep redsync, and add a version check"), "{}", output.stdout);
+    assert!(output.stdout.contains("a known bug: all attempts") && output.code == 0, "{}", output.stdout);
+}

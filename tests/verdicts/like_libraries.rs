@@ -1,7 +1,7 @@
 //! Tests that a preset is blamed for what its library does, and for nothing else.
 
 use super::blame::standings;
-use crate::support::{parse_scenario, record_plan};
+use crate::support::{TempProject, parse_scenario, record_plan};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, TRUTHFUL};
 use fencepost_model::{ClientEvent, EventKind, Instant, Span, Standing};
 
@@ -15,6 +15,17 @@ fn a_late_release_gives_redsync_two_holders_unless_it_tries_only_once() {
         assert!(found(servers).contains(&(EXCLUSIVE_BELIEF, Standing::Inside)), "{servers}");
         assert_eq!(found(&format!("{servers}-once")), []);
     }
+}
+
+/// The key makes the bug an answer to `--ask`. It does not let a required property break.
+#[test]
+fn a_known_bug_fails_a_question_unless_the_file_allows_it() {
+    let (project, text) = (TempProject::new(), super::excuses::read("verdicts/late-release.toml"));
+    project.write("strict.toml", &text);
+    project.write("lenient.toml", format!("{text}[expect]\nknown-bugs = true\n"));
+    let codes = ["strict.toml --ask", "lenient.toml --ask", "lenient.toml"]
+        .map(|words| project.run(&format!("run {words} --no-store")).code);
+    assert_eq!(codes, [1, 0, 1]);
 }
 
 #[test]

@@ -37,6 +37,9 @@ impl Preset {
     /// The entry of `not_modelled` after which the differences that may hide harm follow.
     pub const MAY_HIDE_HARM: &'static str = "the following differences may hide harm";
 
+    /// The beginning of a warning about a bug of the library, through which the preset breaks a promise of its lock.
+    pub const KNOWN_BUG: &'static str = "a known bug: ";
+
     /// The differences from the library that could turn a result to `safe`, or widen a margin. Each is one
     /// short sentence without a full stop.
     pub fn may_hide_harm(&self) -> &'static [&'static str] {

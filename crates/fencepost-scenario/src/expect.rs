@@ -24,6 +24,8 @@ pub struct Expectations {
     pub sometimes: Vec<String>,
     /// The size down to which a margin may shrink since an earlier run; `None` if it may not shrink.
     pub accepted_margin: Option<Span>,
+    /// Whether the file has `known-bugs = true`.
+    allows_known_bugs: bool,
     /// The line number of each entry in `[expect]`. The key is the variant's name (empty if the entry applies
     /// to all variants) and the name of the property or event.
     lines: BTreeMap<(String, String), usize>,
@@ -42,6 +44,11 @@ impl Expectations {
             map.get(variant).is_some_and(|properties| properties.contains(&property))
         };
         names(&self.broken) || names(&self.may_break)
+    }
+
+    /// Whether a broken promise of this variant counts like a violation outside its claims.
+    pub fn allows_bug_of(&self, variant: &Variant) -> bool {
+        self.allows_known_bugs && variant.has_known_bug()
     }
 
     /// The properties that are newer than the file, or that it has to name and does not. Their violations are
@@ -122,7 +129,8 @@ pub(crate) fn expect(
     };
     let line = words::line_at(&errors.text, section.span.start);
     let accepted_margin = section.span("accept-margin", errors);
-    let expect = Expectations { line, accepted_margin, ..Expectations::default() };
+    let allows_known_bugs = section.flag("known-bugs", errors).unwrap_or(false);
+    let expect = Expectations { line, accepted_margin, allows_known_bugs, ..Expectations::default() };
     let mut reader = Reader { vocabulary, variants, kinds, within_claims, expect, errors };
     // Every property must hold unless `broken` or `may-break` lists it. So `always` needs only its lines.
     for word in section.words("always", reader.errors).unwrap_or_default() {

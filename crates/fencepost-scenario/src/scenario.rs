@@ -44,7 +44,7 @@ pub struct Scenario {
 }
 
 /// The largest value of [`SearchSettings::effort`].
-pub const MOST_EFFORT: u64 = 1_000;
+pub const MOST_EFFORT: u64 = 100;
 
 /// The table `[search]`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -65,6 +65,12 @@ impl Variant {
         !self.defects.is_empty() || self.gate.is_flawed() || self.provider.is_some_and(Gate::is_flawed)
     }
 
+    /// Whether the variant is a preset whose library breaks a promise of the lock, with these options.
+    pub fn has_known_bug(&self) -> bool {
+        let mut warnings = self.preset.iter().flat_map(|chosen| (chosen.preset.warnings)(&chosen.options));
+        warnings.any(|warning| warning.starts_with(fencepost_model::Preset::KNOWN_BUG))
+    }
+
     /// Whether the lock hands out permits.
     pub fn is_semaphore(&self) -> bool {
         self.features().permits.is_some()

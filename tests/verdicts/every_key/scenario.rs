@@ -5,8 +5,8 @@ use fencepost::{RunEvent, RunRequest, ScenarioIndex, Seeds, Selection, StopFlag,
 use fencepost_explore::grid::RowSearch;
 use fencepost_explore::search::SearchTarget;
 use fencepost_explore::tolerance::Search;
-use fencepost_sim::Runtime;
 use fencepost_scenario::keys::{self, QUANTILES};
+use fencepost_sim::Runtime;
 use toml::Table;
 
 const BASE: &str = "
@@ -126,9 +126,11 @@ fn values(path: &str) -> [&'static str; 2] {
         ("fault.at-point.kind", _) => ["'send'", "'deliver'"],
         ("fault.on", _) => ["{ event = 'acquired' }", "{ event = 'released' }"],
         ("fault.at-point", _) => ["{ kind = 'send' }", "{ kind = 'deliver' }"],
-        (_, "format" | "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth" | "effort" | "seed") => {
-            ["1", "2"]
-        }
+        (
+            _,
+            "format" | "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth" | "effort"
+            | "seed",
+        ) => ["1", "2"],
         (_, "title" | "about" | "cure") => ["'one'", "'another'"],
         (_, "lock") => ["'redis'", "'redlock'"],
         (_, "settings") => ["{ ttl = '1s' }", "{ ttl = '300ms' }"],
@@ -187,7 +189,8 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
         )
     );
     if file.contains_key("search") {
-        let (target, stop) = (SearchTarget::new(&catalogue, scenario, "it", Runtime::best()).unwrap(), StopFlag::new());
+        let (target, stop) =
+            (SearchTarget::new(&catalogue, scenario, "it", Runtime::best()).unwrap(), StopFlag::new());
         let findings = RowSearch::run(&target, Search::of_scenario(&target, &stop)).findings;
         result += &format!("{:?}", (findings.runs, findings.virtual_time));
     }
@@ -218,8 +221,8 @@ fn every_key_of_a_scenario_has_an_effect_or_is_named() {
                 Some(_) if prefix == "fault." && keys::fault_kinds().contains(&key.name) => {
                     [with(&file, "fault", ""), with(&file, "fault", &fault(key.name))]
                 }
-                // It needs a second file, and has tests of its own.
-                _ if key.name == "follows" => continue,
+                // These need a second file or a library's bug, and have tests of their own.
+                _ if matches!(key.name, "follows" | "known-bugs") => continue,
                 // The keys inside a table have their own turn.
                 Some(_) if prefix.is_empty() && key.name != "variant" => continue,
                 _ if matches!(key.name, "lose" | "duplicate") => {

@@ -188,6 +188,7 @@ impl FoundViolation {
             return false;
         }
         let excused = target.variant.is_planted()
+            || target.scenario.expect.allows_bug_of(&target.variant)
             || (self.standing != StandingKind::Inside && !target.scenario.within_claims);
         !excused || !target.scenario.expect.may_violate(&target.variant.name, self.property)
     }

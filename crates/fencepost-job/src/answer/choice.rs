@@ -125,7 +125,7 @@ fn flaw(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Objection
     let flaws = [
         (!lock.head.defects.is_empty(), Objection::PlantedBug),
         (fails_by_itself(table, lock), Objection::FailsByItself),
-        (breaks_a_promise(lock), Objection::BreaksPromise),
+        (breaks_a_promise(lock) && !lock.head.expect.allows_bug, Objection::BreaksPromise),
         (!row.contradictions.is_empty(), Objection::Contradiction),
     ];
     flaws.into_iter().find_map(|(has_it, flaw)| has_it.then_some(flaw))

@@ -3,6 +3,7 @@
 use super::{JobAnswer, RowAnswer};
 use crate::fix::Fix;
 use crate::lock_facts::LockFacts;
+use crate::margins::safety::breaks_a_promise;
 use crate::margins::what_if::Tolerated;
 use fencepost_explore::grid::{GridLock, GridTable, Harm, Outage};
 use fencepost_model::Span;
@@ -79,7 +80,7 @@ impl Rule {
         let facts = || answer.facts_of(row);
         match self {
             Rule::NoEndlessOutage => row.has_endless_outage().into(),
-            Rule::NoFlaw => (stalls_by_itself(lock) || row.has_bug()).into(),
+            Rule::NoFlaw => (stalls_by_itself(lock) || row.has_bug() || breaks_a_promise(lock)).into(),
             Rule::PreferredFix => match row.guarded_by {
                 Some(Fix::InTransaction | Fix::Fence) => 0,
                 fix => answer.kind.facts().fixes.iter().take_while(|it| Some(**it) != fix).count() as u64,

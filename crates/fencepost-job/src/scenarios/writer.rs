@@ -108,6 +108,10 @@ impl ScenarioWriter {
         if let Some(schedule) = own {
             schedule.write_to(table);
         }
+        // The answer warns of the bug, and its cells show the harm. A user cannot mend the library.
+        if lock.has_known_bug() {
+            self.set_in("expect", keys! { "known-bugs": true });
+        }
     }
 
     pub fn into_text(self) -> String {

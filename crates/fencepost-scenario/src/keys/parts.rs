@@ -242,6 +242,12 @@ pub const EXPECT: TableSpec = TableSpec {
         ),
         key("broken", WordsByVariant, "none", "must break in at least one run"),
         key("may-break", WordsByVariant, "none", "may break"),
+        key(
+            "known-bugs",
+            Flag,
+            "false",
+            "whether a preset with a known bug of its library may break a promise",
+        ),
         key("accept-margin", ANY_TIME, ABSENT, "with `--grid --against`, a margin may shrink down to this"),
     ],
 };

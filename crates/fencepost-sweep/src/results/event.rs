@@ -128,13 +128,14 @@ impl Row {
         tally.sort();
         let ran_all = tally.runs == seeds.count();
         let (expect, complete) = (&scenario.expect, ran_all && seeds.cover(scenario.seeds));
+        let (planted, allows_bug) = (variant.is_planted(), expect.allows_bug_of(variant));
         let opinion = |property: &PropertyTally| {
             let may = expect.may_violate(&variant.name, property.property);
             let must = expect.must_violate(&variant.name, property.property);
             let unasked = expect.unasked_of(variant).contains(&property.property);
             PropertyResult::of(
                 property.counts(tally.runs),
-                PropertyExpectation { may, must, unasked, planted: variant.is_planted(), complete },
+                PropertyExpectation { may, must, unasked, planted, allows_bug, complete },
             )
         };
         let opinions: Vec<PropertyResult> = tally.properties.iter().map(opinion).collect();

@@ -139,6 +139,8 @@ pub(crate) struct PropertyExpectation {
     /// The property is newer than the file, so no violation of it is unexpected.
     pub unasked: bool,
     pub planted: bool,
+    /// The file lets a known bug of the library break a promise.
+    pub allows_bug: bool,
     /// Whether all seeds that the scenario declares were run.
     pub complete: bool,
 }
@@ -148,7 +150,7 @@ impl PropertyResult {
         if counts.panicked {
             return PropertyResult::CheckerPanicked;
         }
-        if counts.inside && !wanted.planted && !wanted.unasked {
+        if counts.inside && !wanted.planted && !wanted.allows_bug && !wanted.unasked {
             return PropertyResult::BrokeInsideClaims;
         }
         if counts.broken > 0 && !wanted.may && !wanted.unasked {
@@ -238,6 +240,7 @@ mod tests {
             must: listed_under == "broken",
             unasked: false,
             planted,
+            allows_bug: false,
             complete,
         };
         PropertyResult::of(tally.counts(10), wanted)

@@ -207,7 +207,7 @@ impl StoredRow {
             let unasked = expect.unasked.contains(&property.property);
             property.opinion = PropertyResult::of(
                 property.counts(self.runs),
-                PropertyExpectation { may, must, unasked, planted, complete },
+                PropertyExpectation { may, must, unasked, planted, allows_bug: expect.allows_bug, complete },
             );
         }
         let seen = |word: &str| self.seen.iter().any(|(known, _)| known == word);
@@ -244,6 +244,7 @@ impl StoredRow {
     pub fn breaks_promise(&self, found: &StoredViolation) -> bool {
         found.standing == Standing::Inside
             && self.head.defects.is_empty()
+            && !self.head.expect.allows_bug
             && !self.head.expect.unasked.contains(&found.property)
     }
 

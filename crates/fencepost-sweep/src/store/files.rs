@@ -173,6 +173,9 @@ pub struct StoredExpect {
     /// Whether `--ask` allows every violation outside the claims. Such a violation is an answer, and no pass.
     #[serde(default, skip_serializing_if = "is_false")]
     pub ask: bool,
+    /// Whether the variant has a known bug of its library, and the file lets that break a promise.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub allows_bug: bool,
     /// The properties that the grid's search must not break, even outside the lock's claims.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub required_in_search: Vec<String>,

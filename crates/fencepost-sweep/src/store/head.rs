@@ -165,6 +165,7 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
         may_break: words(expect.may_break.get(name)),
         unasked: expect.unasked_of(variant).iter().map(|word| (*word).to_owned()).collect(),
         ask: false,
+        allows_bug: expect.allows_bug_of(variant),
         required_in_search: Vec::new(),
         accepted_margin: expect.accepted_margin,
         sometimes: expect.sometimes.clone(),

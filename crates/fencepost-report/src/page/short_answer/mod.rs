@@ -151,6 +151,10 @@ impl<'a> ShortAnswer<'a> {
         self.remarks = remarks(job);
         self.keys.extend(words::doubts(&[self.table]));
         self.keys.extend(stop_key(self.table, job));
+        match &mut self.locks {
+            Some(comparison) => comparison.shared.extend(approximate_key(job)),
+            None => self.keys.extend(approximate_key(job)),
+        }
         for (label, (row, lock)) in self.grid.labels.iter_mut().zip(job.rows.iter().zip(&self.table.locks)) {
             *label = choice::label(row, lock);
         }
@@ -252,16 +256,20 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
     all.extend(
         job.untested_workload.iter().map(|name| format!("The table is not about your workload `{name}`.")),
     );
-    let results = job.rows.iter().flat_map(|row| {
+    all.extend(distinct(&job.notes).into_iter().map(|note| format!("Note: {note}.")));
+    all
+}
+
+/// `None` if no margin is approximate.
+fn approximate_key(job: &JobAnswer) -> Option<String> {
+    let mut results = job.rows.iter().flat_map(|row| {
         let columns = row.limits.of_data().map(|it| &it.tolerated);
         columns.chain(row.two_holders.iter().map(|it| &it.tolerated))
     });
-    if results.into_iter().any(|it| matches!(it, Tolerated::Margin(margin) if margin.approximate)) {
-        let (mark, meaning) = APPROXIMATE;
-        all.push(format!("The mark {mark} means that {meaning}. `--effort 4` searches further."));
-    }
-    all.extend(distinct(&job.notes).into_iter().map(|note| format!("Note: {note}.")));
-    all
+    let (mark, meaning) = APPROXIMATE;
+    results
+        .any(|it| matches!(it, Tolerated::Margin(margin) if margin.approximate))
+        .then(|| format!("The mark {mark} means that {meaning}. `--effort 4` searches further."))
 }
 
 /// The words of the short table that need a key.

@@ -266,8 +266,7 @@ mod tests {
     fn a_check_at_the_resource_is_shown_in_sql() {
         for (gate, word, _) in fencepost_model::Gate::ALL {
             let text = explain_term(pages(), word).unwrap_or_default();
-            let is_shown =
-                text.contains("UPDATE orders SET") || text.contains("ON CONFLICT (job) DO NOTHING");
+            let is_shown = text.contains("UPDATE orders SET") || text.contains("INSERT INTO ticks");
             assert_eq!(is_shown, *word != "none" && !gate.is_flawed(), "{text}");
             // Code is indented, and is as wide as in the answer of `compare`.
             let width = |line: &str| if line.starts_with("    ") { 100 } else { TEXT };
