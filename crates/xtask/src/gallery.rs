@@ -3,11 +3,12 @@
 //! A test checks that they still have the same sections and rows as the current code. It ignores the numbers.
 
 use crate::navigation::add_navigation;
-use crate::process::{fencepost, release_program};
+use crate::process::{self, release_program};
 use crate::shipped::listed;
 use std::fs;
 use std::io;
 use std::path::Path;
+use std::process::Command;
 
 /// The saved output of `fencepost detection --format json`, which takes minutes to create.
 pub const DETECTION: &str = "reports/gallery/detection.jsonl";
@@ -20,16 +21,22 @@ pub fn run(root: &Path) -> io::Result<()> {
     if root.join(folder).exists() {
         fs::remove_dir_all(root.join(folder))?;
     }
+    let program = release_program(root)?;
+    let fencepost = |args: &[&str]| {
+        let mut command = Command::new(&program);
+        command.args(args).current_dir(root);
+        process::run(command)
+    };
     let four = folder.join("four-locks").display().to_string();
-    fencepost(root, &["compare", "--seeds", "20", "--out", &four])?;
-    fencepost(root, &["report", &four, "--out", "reports/gallery/index.html", "--detection", DETECTION])?;
-    fencepost(root, &["report", &four, "--out", "reports/gallery/summary.md", "--summary"])?;
-    fencepost(root, &["report", &four, "--out", "reports/gallery/decision.md", "--decision"])?;
+    fencepost(&["compare", "--seeds", "20", "--out", &four])?;
+    fencepost(&["report", &four, "--out", "reports/gallery/index.html", "--detection", DETECTION])?;
+    fencepost(&["report", &four, "--out", "reports/gallery/summary.md", "--summary"])?;
+    fencepost(&["report", &four, "--out", "reports/gallery/decision.md", "--decision"])?;
     let stored = folder.join("libraries").display().to_string();
-    let presets = listed(&release_program(root)?, "presets")?.join(",");
-    fencepost(root, &["compare", &presets, "--out", &stored, "--html", "reports/gallery/comparison.html"])?;
+    let presets = listed(&program, "presets")?.join(",");
+    fencepost(&["compare", &presets, "--out", &stored, "--html", "reports/gallery/comparison.html"])?;
     let stored = folder.join("systems").display().to_string();
-    fencepost(root, &["run", "systems/scenarios", "--ask", "--seeds", "5", "--measure", "--out", &stored])?;
-    fencepost(root, &["report", &stored, "--out", "reports/gallery/systems.html"])?;
+    fencepost(&["run", "systems/scenarios", "--ask", "--seeds", "5", "--measure", "--out", &stored])?;
+    fencepost(&["report", &stored, "--out", "reports/gallery/systems.html"])?;
     add_navigation(root, "gallery")
 }
