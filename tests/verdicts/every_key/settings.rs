@@ -66,7 +66,7 @@ const LONG_SILENCES: [(SilentClient, &str); 8] = [
 ];
 
 /// The fault of the last run. It holds up the replies to acquires for most of the usual lease.
-const LATE_GRANTS: &str = "fault = [{ every = '8s', pause = { who = 'clients', hold = '7500ms' } }]\n";
+const LATE_GRANTS: &str = "fault = [{ every = '9s', pause = { who = 'clients', hold = '8500ms' } }]\n";
 
 /// The number of runs in which two configurations must be alike to count as the same.
 const RUNS: usize = MIXED_RUNS + LONG_SILENCES.len() + 1;

@@ -20,11 +20,14 @@ use variation::Drawer;
 
 /// One of so many plans is drawn afresh. The others are variations of leads.
 const FRESH: u64 = 6;
+/// The same if no fault can be moved, so that a lead has few values to vary.
+const FRESH_IF_UNAIMED: u64 = 2;
 
 /// The attack on the answers to one question. Each answer that it refutes is followed by a more cautious one.
 pub(super) struct Attack {
     dice: Dice,
     patience: Patience,
+    draws: u64,
 }
 
 /// A run that refutes a claim.
@@ -44,7 +47,7 @@ impl Attack {
     /// `found_by` is the first run with the harm, if the enumeration has none.
     pub fn new(runner: &Runner<'_>, found_by: Option<&Hit>) -> Attack {
         let patience = Patience::new(runner.effort(), found_by.map(|hit| hit.cost));
-        Attack { dice: Dice::new(runner.seed(0)), patience }
+        Attack { dice: Dice::new(runner.seed(0)), patience, draws: 0 }
     }
 
     pub fn refute(
@@ -86,10 +89,13 @@ impl Attack {
         claim: &Claim<'_>,
         pool: &Pool,
     ) -> Result<Vec<Candidate>, String> {
-        let mut drawer = Drawer { runner, tenures, sizes: claim.sizes, dice: &mut self.dice };
+        let fresh = if runner.faults.groups.is_empty() { FRESH_IF_UNAIMED } else { FRESH };
+        let mut drawer =
+            Drawer { runner, tenures, sizes: claim.sizes, dice: &mut self.dice, draws: self.draws };
+        self.draws += BATCH as u64;
         let mut batch = Vec::new();
         for _ in 0..BATCH {
-            let lead = pool.lead(drawer.dice).filter(|_| !drawer.dice.one_in(FRESH));
+            let lead = pool.lead(drawer.dice).filter(|_| !drawer.dice.one_in(fresh));
             let Some(drawn) = drawer.draw(lead)? else { continue };
             // In another run, only the start of a fault is aimed at a step.
             let keeps_start = lead.is_none_or(|lead| lead.world.plan.key != drawn.world.plan.key);

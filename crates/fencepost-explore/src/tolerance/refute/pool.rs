@@ -100,7 +100,7 @@ impl Pool {
             self.failed.add(distance.unwrap_or_default(), outcome, candidate);
         } else if claim.covers(runner, candidate) {
             let nearness = self.nearness(claim, &candidate.world.plan, outcome);
-            self.danger = self.danger.max(nearness.danger());
+            self.danger = self.danger.max(nearness.danger(runner.faults.groups.is_empty()));
             self.misses.add(Reverse(nearness), outcome, candidate);
         }
     }
@@ -130,9 +130,11 @@ impl Pool {
 }
 
 impl Nearness {
-    fn danger(self) -> Danger {
+    /// If no fault can be aimed, the enumeration says little, and the attack is nearly the whole search.
+    fn danger(self, is_unaimed: bool) -> Danger {
         match self {
             Nearness { is_near: true, .. } => Danger::Near,
+            Nearness { is_disturbed: true, .. } if is_unaimed => Danger::Near,
             Nearness { is_disturbed: true, .. } => Danger::Disturbed,
             _ => Danger::Quiet,
         }

@@ -13,8 +13,10 @@ use fencepost_model::{Distribution, Instant, Placement, Plan, PlannedFault, Span
 use std::iter::repeat_n;
 use std::sync::Arc;
 
-/// The number of further tenures of each recipe, at the default effort.
+/// The number of further tenures of each recipe. Recording one costs a run, so draws share them.
 const TENURES: u64 = 96;
+/// A long attack has more: one for so many draws.
+const DRAWS_PER_TENURE: u64 = 3;
 /// Fresh crowds and fresh latencies have seeds in this range, beyond those of the enumeration.
 const SEEDS: (u64, u64) = (500_000, 900_000);
 
@@ -63,6 +65,8 @@ pub(super) struct Drawer<'r, 'a> {
     pub tenures: &'r Tenures,
     pub sizes: Sizes,
     pub dice: &'r mut Dice,
+    /// The number of plans that the attack has drawn before.
+    pub draws: u64,
 }
 
 impl Drawer<'_, '_> {
@@ -74,16 +78,16 @@ impl Drawer<'_, '_> {
         }
     }
 
-    /// A plan that owes nothing to earlier runs. Most are duels, because a crowd takes much longer.
+    /// A plan that owes nothing to earlier runs. A crowd takes much longer than a duel, and no fault is aimed in it.
     fn fresh(&mut self) -> Result<Option<Candidate>, String> {
-        let Drawer { runner, tenures, sizes, dice } = self;
-        if runner.faults.are_in_scenario && dice.one_in(4) {
+        let number = self.tenure_number();
+        let Drawer { runner, tenures, sizes, dice, .. } = self;
+        if runner.faults.are_in_scenario && (runner.faults.groups.is_empty() || dice.one_in(4)) {
             return Ok(Some(crowd(runner, dice.between(SEEDS.0, SEEDS.1), *sizes)));
         }
         let Some(recipe) = dice.pick(tenures.all.iter().filter_map(|it| it.world.recipe)) else {
             return Ok(None);
         };
-        let number = dice.between(0, TENURES * runner.effort());
         let Some(tenure) = further_tenure(runner, recipe, number)? else { return Ok(None) };
         let Some((group, faults)) = dice.pick(runner.faults.groups.iter().enumerate()) else {
             return Ok(Some(Candidate::unaimed(tenure.world.clone(), tenure.fixed_faults(*sizes))));
@@ -92,6 +96,10 @@ impl Drawer<'_, '_> {
         let (what, plan) = (&fault.largest.what, &tenure.world.plan);
         let start = dice.pick(tenure.starts.iter().filter(|it| it.suits(what, plan, runner.faults.axis)));
         Ok(start.map(|start| strike(runner, &tenure, (group, fault), start, *sizes)))
+    }
+
+    fn tenure_number(&mut self) -> u64 {
+        self.dice.between(0, TENURES.max(self.draws / DRAWS_PER_TENURE))
     }
 
     /// The lead with one value drawn again, or a few.
@@ -279,7 +287,7 @@ impl Drawer<'_, '_> {
         if placed.count() > 1 {
             return Ok(None);
         }
-        let number = self.dice.between(0, TENURES * self.runner.effort());
+        let number = self.tenure_number();
         let Some(tenure) = further_tenure(self.runner, recipe, number)? else { return Ok(None) };
         let size = lead.faults.last().and_then(|fault| self.runner.size(lead, fault.what.kind()));
         let sizes = size.map_or(self.sizes, Sizes::exactly);
