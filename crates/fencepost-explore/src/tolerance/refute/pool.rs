@@ -23,6 +23,18 @@ pub(super) enum Danger {
     Cliff,
 }
 
+impl Danger {
+    fn of_enumeration(runner: &Runner<'_>, claim: &Claim<'_>) -> Danger {
+        // In a failover, the timers of all servers race each other. If no fault can be aimed, only drawn runs vary that.
+        if runner.has_failover && runner.faults.groups.is_empty() {
+            return Danger::Near;
+        }
+        // No run shows how near it came to an outage.
+        let is_about_outage = claim.margin.is_some() && (claim.harm)(KEEPS_SERVING);
+        if is_about_outage { Danger::Disturbed } else { Danger::Quiet }
+    }
+}
+
 /// Orders runs by how near they came to the harm.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 struct Nearness {
@@ -65,12 +77,7 @@ impl Pool {
         let mut pool = Pool {
             failed: Leads(Vec::new()),
             misses: Leads(Vec::new()),
-            // No run shows how near it came to an outage.
-            danger: if claim.margin.is_some() && (claim.harm)(KEEPS_SERVING) {
-                Danger::Disturbed
-            } else {
-                Danger::Quiet
-            },
+            danger: Danger::of_enumeration(runner, claim),
             is_data_at_risk: (is_open || has_bad_tokens) && !variant.gate.checks_versions(),
         };
         let (of_scenario, of_search): (Vec<_>, Vec<_>) = runner.tried.iter().partition(|it| it.world.is_seed);
@@ -100,7 +107,7 @@ impl Pool {
             self.failed.add(distance.unwrap_or_default(), outcome, candidate);
         } else if claim.covers(runner, candidate) {
             let nearness = self.nearness(claim, &candidate.world.plan, outcome);
-            self.danger = self.danger.max(nearness.danger(runner.faults.groups.is_empty()));
+            self.danger = self.danger.max(nearness.danger());
             self.misses.add(Reverse(nearness), outcome, candidate);
         }
     }
@@ -130,11 +137,9 @@ impl Pool {
 }
 
 impl Nearness {
-    /// If no fault can be aimed, the enumeration says little, and the attack is nearly the whole search.
-    fn danger(self, is_unaimed: bool) -> Danger {
+    fn danger(self) -> Danger {
         match self {
             Nearness { is_near: true, .. } => Danger::Near,
-            Nearness { is_disturbed: true, .. } if is_unaimed => Danger::Near,
             Nearness { is_disturbed: true, .. } => Danger::Disturbed,
             _ => Danger::Quiet,
         }
