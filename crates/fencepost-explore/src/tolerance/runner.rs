@@ -80,6 +80,8 @@ pub(super) struct Runner<'a> {
     stop: &'a StopFlag,
     outcomes: BTreeMap<CandidateId, Outcome>,
     pub findings: SearchFindings,
+    /// The candidates that have added a finding. An attack and a recording can do that in passing.
+    pub behind_findings: Vec<Candidate>,
     /// The candidates that fail just beyond the limits found so far.
     pub at_limits: Vec<Candidate>,
     /// The longest outage with the sizes that were asked for, and its run.
@@ -122,6 +124,7 @@ impl<'a> Runner<'a> {
             stop,
             outcomes: BTreeMap::new(),
             findings: SearchFindings::default(),
+            behind_findings: Vec::new(),
             at_limits: Vec::new(),
             longest_outage: None,
             runs: 0,
@@ -320,7 +323,9 @@ impl<'a> Runner<'a> {
             if purpose != Purpose::Narrow {
                 self.note_rivals(&plan, &run);
                 self.note_outage(&plan, &run);
+                let known = self.findings.breaks.len();
                 self.findings.count(&plan, Ok(run), &self.target);
+                self.behind_findings.extend((self.findings.breaks.len() > known).then(|| candidate.clone()));
             }
         }
         outcome

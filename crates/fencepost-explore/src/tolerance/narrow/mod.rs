@@ -62,7 +62,13 @@ pub(super) fn limit(
     question: Question<'_>,
 ) -> Result<Option<Limit>, String> {
     let does_harm = |it: &&Candidate| runner.has_done(it, question.harm);
-    let failing = Vec::from_iter(survey.failing.iter().filter(does_harm).cloned());
+    let mut failing = Vec::from_iter(survey.failing.iter().filter(does_harm).cloned());
+    // Each harm that the grid shows needs a limit.
+    if failing.is_empty() && runner.faults.axis.is_none() {
+        let claim = Claim { harm: question.harm, sizes: question.sizes, margin: None };
+        let found = runner.behind_findings.iter().filter(does_harm);
+        failing.extend(found.filter(|it| claim.covers(runner, it)).cloned());
+    }
     if failing.is_empty() {
         return Ok(None);
     }
