@@ -174,3 +174,14 @@ fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
         assert_eq!(alone, together);
     }
 }
+
+/// In the first, a partition does the harm alone while the size of a crash is narrowed. In the others, an attack on one
+/// harm meets a milder one.
+#[test]
+#[ignore = "needs the gate"]
+fn a_harm_that_the_search_meets_in_passing_gets_a_margin() {
+    for name in ["either-fault-alone", "slow-election", "outage-in-passing"] {
+        let answer = answer(name);
+        assert!(answer.unclear.is_none() && answer.margins.len() > 1, "{name}: {answer:?}");
+    }
+}

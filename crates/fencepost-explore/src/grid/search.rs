@@ -136,7 +136,8 @@ impl<'r, 'a> RowSearch<'r, 'a> {
 
     /// `None` if fencepost itself has panicked, which makes the cell unclear.
     fn answer(&mut self, question: Question<'_>) -> Option<Answer> {
-        self.search.answer(question).map_err(|message| self.note_crash(message)).ok()
+        let answer = catch_panic(|| self.search.answer(question)).and_then(|answer| answer);
+        answer.map_err(|message| self.note_crash(message)).ok()
     }
 
     fn note_crash(&mut self, message: String) {

@@ -194,6 +194,10 @@ impl Narrower<'_, '_> {
         };
         let suspects = self.suspects(&lead, kind);
         let below = self.towards(least, &lead, kind, &suspects)?;
+        // A fault of another kind has done the harm alone.
+        if self.runner.size(&below.lead, kind).is_none() {
+            return Ok(below);
+        }
         let has_none_below =
             below.safe == below.breaks || below.safe <= noise(&self.runner.stage.written, kind);
         // A long crash is harmless only if no other server takes over meanwhile. After a failover, the runs above can
@@ -239,7 +243,8 @@ impl Narrower<'_, '_> {
         let mut known = Vec::from_iter(
             [lead].into_iter().chain(self.failing.iter().filter(is_comparable)).filter_map(sized),
         );
-        let sizes = limit.min(known[0].0)..=limit.max(known[0].0);
+        let of_lead = self.runner.size(lead, kind).expect("the lead has a size");
+        let sizes = limit.min(of_lead)..=limit.max(of_lead);
         known.extend(failed_before(self.runner, self.question.harm, (kind, most), sizes).filter_map(sized));
         let (breaks, lead) =
             known.iter().min_by_key(|(size, _)| size.abs_diff(limit)).expect("the lead has a size").clone();
