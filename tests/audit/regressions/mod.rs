@@ -152,7 +152,7 @@ fn a_crowd_does_not_outbid_the_renewals_of_quorum() {
     assert_eq!(losses(4), 0);
 }
 
-/// A plain lock reuses the runs of its fenced twin.
+/// A plain lock reuses the runs of its fenced twin. It also tries that twin's failing runs, so its example runs may differ.
 #[test]
 #[ignore = "needs the gate"]
 fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
@@ -170,8 +170,10 @@ fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
             let grid = answer::event("run FILE --grid --ask --no-store", "drawn", &text, "grid");
             grid["cells"].as_array().unwrap().iter().find(|cell| cell["variant"] == "it").unwrap().clone()
         });
-        assert_eq!(Answer::of_cell(&alone).worst, Some(Harm::Data));
-        assert_eq!(alone, together);
+        assert_eq!(alone["searched"], together["searched"]);
+        let [alone, together] = [alone, together].map(|cell| Answer::of_cell(&cell));
+        assert_eq!(alone.worst, Some(Harm::Data));
+        assert_eq!(format!("{alone:?}"), format!("{together:?}"));
     }
 }
 
