@@ -6,6 +6,9 @@ use crate::tolerance::{Broken, Precision, Question, Search, Sizes, noise};
 use fencepost_sweep::{StopFlag, threads};
 use std::collections::BTreeMap;
 
+/// The axis of a fault needs only one search, so that can afford more than a cell of the grid.
+const EFFORT_OF_SINGLE_SEARCH: u64 = 3;
+
 /// The values of a fault size or setting at which one property starts to break.
 #[derive(Clone, Debug)]
 pub struct PropertyThreshold {
@@ -79,8 +82,11 @@ impl<'r, 'a> Scale<'r, 'a> {
     fn search(&mut self, value: u64) -> (&mut Search<'a>, u64) {
         let is_setting = self.axis.setting().is_some();
         let (fault, size) = self.options.against.filter(|_| is_setting).unwrap_or((self.axis, value));
-        let new =
-            || Search::along(&self.axis.with_setting_at(self.target, value), fault, threads(None), self.stop);
+        let effort = if is_setting { 1 } else { EFFORT_OF_SINGLE_SEARCH };
+        let new = || {
+            let target = self.axis.with_setting_at(self.target, value);
+            Search::along(&target, fault, threads(None), self.stop).with_effort(effort)
+        };
         (self.searches.entry(is_setting.then_some(value)).or_insert_with(new), size)
     }
 

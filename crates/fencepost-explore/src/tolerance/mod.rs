@@ -195,6 +195,12 @@ impl<'a> Search<'a> {
         Search { sample, ..self }
     }
 
+    /// Multiplies the effort that the scenario asks for.
+    pub(crate) fn with_effort(mut self, factor: u64) -> Self {
+        self.runner.effort *= factor;
+        self
+    }
+
     /// Leaves out the runs that could only matter to questions about other harms.
     #[must_use]
     pub fn for_one_harm(mut self) -> Self {

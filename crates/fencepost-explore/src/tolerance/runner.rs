@@ -72,6 +72,8 @@ pub(super) struct Runner<'a> {
     pub faults: Faults,
     /// Whether only a sample of the enumeration is run, and no attack.
     pub is_sampled: bool,
+    /// The factor for the length of each attack.
+    pub effort: u64,
     /// Every candidate that has run, in order.
     pub tried: Vec<Candidate>,
     pub upheld: Vec<Upheld>,
@@ -116,6 +118,7 @@ impl<'a> Runner<'a> {
             target: target.copy(),
             drawn: target.scenario.drawn_as(DRAWN_AS),
             is_sampled: target.variant.kind.is_real(),
+            effort: target.scenario.search.effort,
             tried: Vec::new(),
             upheld: Vec::new(),
             stage,
@@ -146,10 +149,6 @@ impl<'a> Runner<'a> {
     /// Whether further runs are pointless, because the search was stopped or the lock ends the process.
     pub fn is_over(&self) -> bool {
         self.stop.is_raised() || self.findings.has_fatal_run()
-    }
-
-    pub fn effort(&self) -> u64 {
-        self.target.scenario.search.effort
     }
 
     /// The seed in `drawn` that has this number among those of the search.

@@ -46,7 +46,7 @@ pub(super) enum Verdict {
 impl Attack {
     /// `found_by` is the first run with the harm, if the enumeration has none.
     pub fn new(runner: &Runner<'_>, found_by: Option<&Hit>) -> Attack {
-        let patience = Patience::new(runner.effort(), found_by.map(|hit| hit.cost));
+        let patience = Patience::new(runner.effort, found_by.map(|hit| hit.cost));
         Attack { dice: Dice::new(runner.seed(0)), patience, draws: 0 }
     }
 

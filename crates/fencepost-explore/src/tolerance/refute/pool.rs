@@ -4,9 +4,10 @@ use super::claim::Claim;
 use super::dice::Dice;
 use crate::tolerance::candidate::{Aim, Candidate};
 use crate::tolerance::ends::{Class, exchange};
+use crate::tolerance::faults::duration;
 use crate::tolerance::runner::{Outcome, Runner};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, KEEPS_SERVING, NO_LOST_UPDATE};
-use fencepost_model::{Gate, Plan, Span};
+use fencepost_model::{Gate, Span};
 use fencepost_sweep::Harm;
 use fencepost_sweep::store::is_safety;
 use std::cmp::Reverse;
@@ -44,6 +45,7 @@ struct Nearness {
     room: Span,
     overrun: Span,
     belief_overrun: Span,
+    /// The time without a renewal that the length of a fault does not explain.
     unrenewed: Span,
     is_disturbed: bool,
     outage: Span,
@@ -98,7 +100,7 @@ impl Pool {
                 (runner.count(candidate, margin.kind), margin.safe.map_or(0, |safe| safe.edge.abs_diff(size)))
             });
             let size = claim.margin.and_then(|margin| runner.size(candidate, margin.kind));
-            let overrun = self.nearness(claim, &candidate.world.plan, outcome).belief_overrun;
+            let overrun = self.nearness(claim, candidate, outcome).belief_overrun;
             if size.is_some_and(|size| claim.is_cliff(size, overrun)) {
                 // Damage needs two holders first, so their margin gets the runs.
                 let is_first_harm = (claim.harm)(EXCLUSIVE_BELIEF);
@@ -106,7 +108,7 @@ impl Pool {
             }
             self.failed.add(distance.unwrap_or_default(), outcome, candidate);
         } else if claim.covers(runner, candidate) {
-            let nearness = self.nearness(claim, &candidate.world.plan, outcome);
+            let nearness = self.nearness(claim, candidate, outcome);
             self.danger = self.danger.max(nearness.danger());
             self.misses.add(Reverse(nearness), outcome, candidate);
         }
@@ -118,7 +120,9 @@ impl Pool {
         if dice.one_in(2) { failed.or(miss) } else { miss.or(failed) }
     }
 
-    fn nearness(&self, claim: &Claim<'_>, plan: &Plan, outcome: &Outcome) -> Nearness {
+    fn nearness(&self, claim: &Claim<'_>, candidate: &Candidate, outcome: &Outcome) -> Nearness {
+        let longest_fault = candidate.faults.iter().map(|fault| duration(&fault.what)).max();
+        let unrenewed = outcome.unrenewed.saturating_sub(longest_fault.unwrap_or_default());
         let seeks_damage = (claim.harm)(NO_LOST_UPDATE) && self.is_data_at_risk;
         let needs_stale_holder = seeks_damage || (claim.harm)(EXCLUSIVE_BELIEF);
         let belief_overrun = if needs_stale_holder { outcome.belief_overrun } else { Span::ZERO };
@@ -126,10 +130,10 @@ impl Pool {
         Nearness {
             is_near: overrun.max(belief_overrun).0 > claim.noticeable(),
             has_two_holders: seeks_damage && outcome.broken.contains_key(EXCLUSIVE_BELIEF),
-            room: overrun.saturating_sub(exchange(plan)),
+            room: overrun.saturating_sub(exchange(&candidate.world.plan)),
             overrun,
             belief_overrun,
-            unrenewed: if needs_stale_holder { outcome.unrenewed } else { Span::ZERO },
+            unrenewed: if needs_stale_holder { unrenewed } else { Span::ZERO },
             is_disturbed: outcome.is_lock_at_stake || outcome.broken.keys().any(|it| !is_safety(it)),
             outage: outcome.longest_outage,
         }
