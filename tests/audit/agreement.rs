@@ -44,7 +44,7 @@ fn exceeds(safe: f64, rounded: f64) -> bool {
 }
 
 /// Whether one answer reassures where the other does not.
-fn is_kinder(one: &Answer, other: &Answer) -> bool {
+pub fn is_kinder(one: &Answer, other: &Answer) -> bool {
     let is_wider = |margin: &Margin| {
         let same = other.margin(margin.harm).filter(|it| it.count == margin.count);
         same.zip(margin.safe_up_to()).is_some_and(|(same, safe)| exceeds(safe, same.tolerated()))

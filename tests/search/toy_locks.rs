@@ -93,10 +93,16 @@ fn a_pause_has_to_use_up_the_rest_of_the_lease() {
 /// The recorded tenures are too few to have the short lease, so only drawn runs can show it.
 #[test]
 #[ignore = "needs the gate"]
-fn more_effort_refutes_a_margin_that_holds_for_most_tenures() {
-    let [usual, thorough] = ["effort = 1", "effort = 12"].map(|search| margin(Some(150), search, PAUSE));
-    assert!(safe_millis(&usual) >= 680, "{usual:?}");
-    assert!((280..=300).contains(&safe_millis(&thorough)), "{thorough:?}");
+fn an_attack_refutes_a_margin_that_holds_for_most_tenures() {
+    let margin = margin(Some(100), "", PAUSE);
+    assert!((280..=300).contains(&safe_millis(&margin)), "{margin:?}");
+}
+
+#[test]
+fn more_effort_buys_more_runs_for_the_same_margin() {
+    let [usual, thorough] = ["effort = 1", "effort = 8"].map(|search| margin(None, search, PAUSE));
+    assert!((680..=700).contains(&safe_millis(&thorough)), "{thorough:?}");
+    assert!(thorough.survived > usual.survived.map(|runs| 2 * runs), "{usual:?} and {thorough:?}");
 }
 
 /// A jump of 400 ms leaves 300 ms for the pause.

@@ -152,7 +152,7 @@ fn a_crowd_does_not_outbid_the_renewals_of_quorum() {
     assert_eq!(losses(4), 0);
 }
 
-/// A plain lock reuses the runs of its fenced twin. It also tries that twin's failing runs, so its example runs may differ.
+/// A plain lock reuses the runs of its fenced twin. It also tries that twin's failing runs, which can move a margin a little.
 #[test]
 #[ignore = "needs the gate"]
 fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
@@ -173,7 +173,8 @@ fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
         assert_eq!(alone["searched"], together["searched"]);
         let [alone, together] = [alone, together].map(|cell| Answer::of_cell(&cell));
         assert_eq!(alone.worst, Some(Harm::Data));
-        assert_eq!(format!("{alone:?}"), format!("{together:?}"));
+        let differs = agreement::is_kinder(&alone, &together) || agreement::is_kinder(&together, &alone);
+        assert!(!differs, "{alone:?} and {together:?}");
     }
 }
 

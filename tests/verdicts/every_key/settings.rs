@@ -65,11 +65,11 @@ const LONG_SILENCES: [(SilentClient, &str); 8] = [
     (WAITER, "1000s"),
 ];
 
-/// The fault of the last run. It holds up the replies to acquires for most of the usual lease.
-const LATE_GRANTS: &str = "fault = [{ every = '9s', pause = { who = 'clients', hold = '8500ms' } }]\n";
+/// Pauses for one further run each. They hold up the replies to acquires for most of the usual lease.
+const LATE_GRANTS: [&str; 2] = ["7500ms", "8500ms"];
 
 /// The number of runs in which two configurations must be alike to count as the same.
-const RUNS: usize = MIXED_RUNS + LONG_SILENCES.len() + 1;
+const RUNS: usize = MIXED_RUNS + LONG_SILENCES.len() + LATE_GRANTS.len();
 
 /// Settings without an effect that still change the bytes of a run.
 const ONLY_BYTES: [(&str, &str); 1] = [
@@ -157,15 +157,17 @@ impl Configuration {
 }
 
 fn scenario(lock: &str, run: usize) -> Option<Scenario> {
-    let partition;
+    let fault;
     let (length, faults, workload) = if run < MIXED_RUNS {
         KINDS_OF_RUNS[run % KINDS_OF_RUNS.len()]
-    } else if run == RUNS - 1 {
-        (90, LATE_GRANTS, "hold = '1ms'\nthink = '1ms'\npatience = '40s'")
+    } else if let Some(index) = run.checked_sub(MIXED_RUNS + LONG_SILENCES.len()) {
+        let hold = LATE_GRANTS[index];
+        fault = format!("fault = [{{ every = '9s', pause = {{ who = 'clients', hold = '{hold}' }} }}]\n");
+        (90, fault.as_str(), "hold = '1ms'\nthink = '1ms'\npatience = '40s'")
     } else {
         let ((who, workload), hold) = LONG_SILENCES[run - MIXED_RUNS];
-        partition = format!("[[fault]]\nat = '1s'\npartition = {{ who = '{who}', hold = '{hold}' }}\n");
-        (8100, partition.as_str(), workload)
+        fault = format!("[[fault]]\nat = '1s'\npartition = {{ who = '{who}', hold = '{hold}' }}\n");
+        (8100, fault.as_str(), workload)
     };
     let text = format!(
         "title = 'Stress'\nlength = '{length}s'\nprogress-bound = '2s'\nclients.count = 3\nbudget.steps = 40000\n{faults}\
