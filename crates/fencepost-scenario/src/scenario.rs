@@ -1,5 +1,6 @@
 //! A validated scenario: the variants to run, and the values that all their runs share.
 
+use crate::SearchSettings;
 use crate::document::RunKeyLines;
 use crate::draft::Draft;
 use crate::target_spec::TargetSpec;
@@ -41,19 +42,6 @@ pub struct Scenario {
     pub(crate) format: u64,
     pub(crate) run_key_lines: RunKeyLines,
     pub(crate) text: String,
-}
-
-/// The largest value of [`SearchSettings::effort`].
-pub const MOST_EFFORT: u64 = 100;
-
-/// The table `[search]`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub struct SearchSettings {
-    /// The runs that try to refute each answer, as a multiple of the default.
-    pub effort: u64,
-    /// Chooses the random values of the search.
-    pub seed: u64,
 }
 
 impl Scenario {
