@@ -29,7 +29,7 @@ impl<E: Env, P: KeyValue> Lock for Toy<E, P> {
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Self::Proof> {
         let value = self.env.random().to_string();
-        let is_short = self.short_lease_in.is_some_and(|cases| self.env.random() % cases == 0);
+        let is_short = self.short_lease_in.is_some_and(|cases| self.env.random().is_multiple_of(cases));
         while self.env.mono() < ask.wait_until {
             let set = Command::redis(&[
                 "SET",

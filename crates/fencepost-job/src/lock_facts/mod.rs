@@ -40,7 +40,7 @@ pub enum Tokens {
     /// The lock needs none, because the data can be written in its transaction.
     OwnTransaction,
     /// They go back, or the data is damaged, under this fault.
-    Fail(FamilyMargin),
+    Fail(Box<FamilyMargin>),
     None,
     /// They were not tried, or their runs are unclear.
     Unknown,
@@ -88,7 +88,7 @@ impl Tokens {
             Safety::NotSafe(_) => {
                 let failures =
                     [Harm::Fencing, Harm::Data].map(|harm| FamilyMargin::of_harm(&job.table, lock, harm));
-                failures.concat().into_iter().next().map_or(Tokens::Unknown, Tokens::Fail)
+                failures.concat().into_iter().next().map(Box::new).map_or(Tokens::Unknown, Tokens::Fail)
             }
         }
     }

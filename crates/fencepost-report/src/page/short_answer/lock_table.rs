@@ -92,8 +92,8 @@ fn tokens(facts: &LockFacts) -> (String, Tone) {
     match &facts.tokens {
         Tokens::Protect => ("yes".to_owned(), Tone::Good),
         Tokens::OwnTransaction => ("by transaction".to_owned(), Tone::Good),
-        Tokens::Fail(FamilyMargin { faults: FaultFamily::None, .. }) => ("no".to_owned(), Tone::Bad),
-        Tokens::Fail(FamilyMargin { faults: FaultFamily::Other, .. }) => {
+        Tokens::Fail(margin) if margin.faults == FaultFamily::None => ("no".to_owned(), Tone::Bad),
+        Tokens::Fail(margin) if margin.faults == FaultFamily::Other => {
             ("until a failover".to_owned(), Tone::Bad)
         }
         Tokens::Fail(margin) => (format!("until a {}", margin.faults.word()), Tone::Bad),
