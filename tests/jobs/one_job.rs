@@ -64,7 +64,13 @@ fn shortened_work_has_the_margins_of_the_whole_work() {
         file["length"] = "1620s".into();
         project.write("whole.toml", file.to_string());
         let grid = event(&project.run("run whole.toml --grid --ask --format json"), "grid");
-        assert_eq!(grid["cells"][0]["margins"][0]["safe"].as_u64(), shortened.safe, "{scenario:?}");
+        // Each search brackets the margin by two neighbouring sizes. The luck of its drawn runs can shift them by one.
+        let [safe, breaks] = ["safe", "breaks"].map(|key| grid["cells"][0]["margins"][0][key].as_u64());
+        let do_brackets_meet = safe <= shortened.breaks && shortened.safe <= breaks;
+        assert!(
+            safe.is_some() && do_brackets_meet,
+            "{scenario:?}: {safe:?} to {breaks:?}, but {shortened:?}"
+        );
     }
 }
 
