@@ -58,7 +58,7 @@ impl ShortAnswer<'_> {
         all.extend(
             operations::rows(row, job.kind)
                 .into_iter()
-                .map(|(effect, ways)| format!("Maintenance can cause {effect}. {ways}.")),
+                .map(|(effect, ways)| format!("Maintenance can cause {effect} ({ways}).")),
         );
         all.extend(row.warnings.iter().map(|warning| format!("About the library: {warning}.")));
         all.push(MISTAKES.to_owned());
