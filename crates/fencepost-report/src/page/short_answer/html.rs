@@ -10,6 +10,9 @@ use crate::page::format::sentence;
 use crate::page::section::{anchor, class};
 use maud::{Markup, html};
 
+/// The number of columns that a phone can still show. Further locks get further tables.
+const LOCKS_PER_TABLE: usize = 4;
+
 impl ShortAnswer<'_> {
     /// The sentences that follow the headline.
     pub(in crate::page) fn opening(&self) -> Markup {
@@ -74,18 +77,26 @@ impl ShortAnswer<'_> {
 }
 
 impl Comparison<'_> {
-    fn html(&self) -> Markup {
+    /// The table for the locks from this one on, as far as they fit side by side.
+    fn table_from(&self, first: usize) -> Markup {
+        let locks = self.table.locks.iter().skip(first).take(LOCKS_PER_TABLE);
         html! {
             table.short.locks {
-                caption { (COMPARISON) }
-                thead { tr { th scope="col" {} @for lock in &self.table.locks { th scope="col" { (lock.name) } } } }
+                @if first == 0 { caption { (COMPARISON) } }
+                thead { tr { th scope="col" {} @for lock in locks { th scope="col" { (lock.name) } } } }
                 tbody { @for row in &self.table.rows { tr {
                     th scope="row" { (row.whole_label()) }
-                    @for (cell, tone) in &row.cells {
+                    @for (cell, tone) in row.cells.iter().skip(first).take(LOCKS_PER_TABLE) {
                         td class={ "is-" (class(*tone)) } { (with_units_joined(cell, "\u{a0}")) }
                     }
                 } } }
             }
+        }
+    }
+
+    fn html(&self) -> Markup {
+        html! {
+            @for first in (0..self.table.locks.len()).step_by(LOCKS_PER_TABLE) { (self.table_from(first)) }
             p.note { "Messages are those of one acquire and its release. The time is that of an acquire without a rival." }
             ul.causes { @for it in &self.differences { li { (it.text) " " code { (it.run) } } } }
             @if !self.differences.is_empty() {
