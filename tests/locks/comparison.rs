@@ -38,10 +38,13 @@ fn the_gallery_has_every_section_lock_and_library() {
         (vec!["redis", "redlock", "quorum", "raft"], read("index.html")),
         (presets, read("comparison.html")),
     ];
-    let only_of_suites = ["against", "advice", "patterns"];
-    for (anchor, title) in sections().filter(|(anchor, _)| !only_of_suites.contains(anchor)) {
+    // `compare` measures costs in runs of their own. Only the page of a suite takes them from its random runs.
+    let of_suite = read("systems.html");
+    let only_of_other_suites = ["against", "patterns", "comparison"];
+    for (anchor, title) in sections().filter(|(anchor, _)| !only_of_other_suites.contains(anchor)) {
         let heading = format!("<h2>{title}</h2></summary><div id=\"{anchor}\">");
-        assert!(pages.iter().any(|(_, page)| page.contains(&heading)), "the section `{title}` {stale}");
+        let mut all = pages.iter().map(|(_, page)| page).chain([&of_suite]);
+        assert!(all.any(|page| page.contains(&heading)), "the section `{title}` {stale}");
     }
     for (locks, page) in &pages {
         for lock in locks {
