@@ -111,7 +111,7 @@ pub struct WorstRuns {
 struct Kin<'a> {
     chosen: &'a SelectedScenario,
     variants: Vec<&'a Variant>,
-    /// Those of them that are asked for, each with its number in the selection.
+    /// The requested variants of the group, each with its number in the selection.
     rows: BTreeMap<String, usize>,
 }
 

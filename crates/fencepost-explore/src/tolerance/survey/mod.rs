@@ -38,7 +38,7 @@ pub(super) struct Survey {
     pub watched: Vec<(Candidate, Option<Class>)>,
     /// The classes in which a fault of some size broke anything.
     pub harmful: BTreeSet<Class>,
-    /// Those of them that the attack has drawn.
+    /// The failing runs that the attack has found, beyond those of the enumeration.
     drawn: Vec<Hit>,
     /// The runs with all of the scenario's clients, and with faults at their drawn times.
     pub crowds: Vec<Candidate>,
