@@ -25,7 +25,7 @@ type Check = fn(&Setting, &Answer) -> Vec<(Flaw, String)>;
 
 const CHECKS: [Check; 3] = [arithmetic::check, plain_runs::check, agreement::check];
 
-/// The seeds from this one on draw `wider_settings`. Those below keep the settings that the gate has always had.
+/// The seeds from this one on draw `wider_settings`. Smaller seeds draw `settings`.
 const FIRST_WIDE_SEED: u64 = 7;
 
 fn drawn(seed: u64, number: u64) -> Setting {
@@ -117,7 +117,7 @@ fn the_grid_is_right_for_new_settings() {
     audit(seed, 150, |_| true, |it| flaws(it, &CHECKS));
 }
 
-/// Unlike a wrong answer, a few differences are to be expected, because the attack draws its runs.
+/// The attack draws its runs, so a few settings may differ.
 #[test]
 #[ignore = "needs --long"]
 fn two_seeds_of_the_search_agree_for_nearly_all_settings() {

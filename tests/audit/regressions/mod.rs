@@ -178,8 +178,8 @@ fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
     }
 }
 
-/// In the first, a partition does the harm alone while the size of a crash is narrowed. In the others, an attack on one
-/// harm meets a milder one.
+/// The first file has a partition that does the harm alone while a crash is narrowed. The others have an attack on one
+/// harm that meets a milder one.
 #[test]
 #[ignore = "needs the gate"]
 fn a_harm_that_the_search_meets_in_passing_gets_a_margin() {

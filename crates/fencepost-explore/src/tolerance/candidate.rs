@@ -31,7 +31,7 @@ pub(super) struct Candidate {
     pub began: Option<Instant>,
 }
 
-/// Equal for candidates that make the same run.
+/// Identifies a run. Candidates that make the same run have the same id.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct CandidateId {
     pub world: Class,

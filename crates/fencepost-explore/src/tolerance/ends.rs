@@ -19,7 +19,7 @@ pub(super) const JUST: Span = Span::from_micros(10);
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct EventId(u64);
 
-/// Equal for runs that are alike in some respect, so that one can stand for the others.
+/// A group of runs that are alike in some respect, so that one can stand for the others.
 #[derive(Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Class(u64);
 

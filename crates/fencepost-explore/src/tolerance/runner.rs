@@ -26,7 +26,7 @@ pub(super) const BATCH: usize = 8;
 const SEEDS_PER_SEARCH: u64 = 1_000_000;
 
 pub(super) struct Outcome {
-    /// Equal for runs that saw the same kinds of events, and broke the same properties.
+    /// A class of the runs that saw the same kinds of events, and broke the same properties.
     pub behaviour: Class,
     pub broken: Broken,
     /// Whether a lease ran out, a leader changed, or a call failed.
@@ -40,7 +40,7 @@ pub(super) struct Outcome {
     pub write_overrun: Span,
     /// The longest time in which a holder that renews its lock got no renewal.
     pub unrenewed: Span,
-    /// For each fault, what followed it. Empty unless the run was watched.
+    /// The events that followed each fault. Empty unless the run was watched.
     pub courses: Vec<Option<Course>>,
 }
 
@@ -50,7 +50,7 @@ pub(super) enum Purpose {
     /// To see what it breaks, and which events follow its faults.
     Watch,
     Judge,
-    /// Its sizes may lie outside those that were asked for, so what it breaks is no finding.
+    /// Narrowing tries sizes outside the requested range, so its violations are not reported as findings.
     Narrow,
 }
 

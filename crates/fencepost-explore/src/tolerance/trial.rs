@@ -51,7 +51,7 @@ impl Trial {
         Trial {
             runs,
             courses,
-            // Of a crowd, only the first few tenures are needed.
+            // The search needs only the first few tenures of a crowd.
             is_outline_full: places.len().max(history.len()) >= OUTLINE_LIMIT
                 && !matches!(candidate.world.recipe, Some(Recipe { rivals: Rivals::Crowd, .. })),
         }

@@ -81,9 +81,9 @@ pub struct StoredMargin {
 /// A fault that a harm needs beside the one whose size a margin gives.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OtherFault {
-    /// Its kind.
+    /// The kind of the fault.
     pub fault: String,
-    /// Its size in the failing run; `None` if it has none.
+    /// The size in the failing run; `None` if the fault has no size.
     pub size: Option<u64>,
 }
 

@@ -7,7 +7,7 @@ use super::pool::Danger;
 const SET_UP: u64 = 500;
 /// The steps of a run beyond these count only a quarter, so that a slow lock gets enough runs too.
 const LONG_RUN: u64 = 3_000;
-/// Once a drawn run has found what the enumeration missed, the patience is so many times the cost of finding that run.
+/// The patience after a hit that the enumeration missed, as a multiple of the cost of finding that hit.
 const AFTER_MISS: u64 = 6;
 const LIMITS_AFTER_MISS: [u64; 2] = [3_000_000, 9_000_000];
 /// An attack ends after these steps, even if the answer still moves.

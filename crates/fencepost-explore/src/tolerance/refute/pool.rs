@@ -61,7 +61,7 @@ struct Lead<Rank> {
 }
 
 pub(super) struct Pool {
-    /// Ranked by their distance from the claim: first in faults, then in size.
+    /// The failing runs, ranked by their distance from the claim: first in faults, then in size.
     failed: Leads<(usize, u64)>,
     misses: Leads<Reverse<Nearness>>,
     pub danger: Danger,

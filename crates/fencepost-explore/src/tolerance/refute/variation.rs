@@ -39,7 +39,7 @@ enum Variation {
     Speed,
     /// The latency of each message, and the phase of each timer.
     Luck,
-    /// All of these but the fault, which strikes at the same step of another recorded run.
+    /// The whole recorded run. The fault strikes at the same step of another one.
     Tenure,
 }
 
