@@ -224,7 +224,7 @@ impl Cell {
     /// broke. `None` if the cell calls nothing safe.
     pub fn survived(&self) -> Option<u64> {
         match self.worst_margin() {
-            Some((margin, _)) => margin.safe.and(margin.survived),
+            Some((margin, _)) => margin.safe_runs(),
             None => (self.verdict() == CellVerdict::Held).then(|| self.all_runs()),
         }
     }

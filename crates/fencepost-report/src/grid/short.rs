@@ -173,7 +173,7 @@ fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) ->
         // Among several kinds of faults, the size of one would read as if it did the harm alone.
         let text = margin.filter(|_| family != FaultFamily::Other).and_then(|(it, _)| margin::plain(it));
         let text = text.unwrap_or_else(|| "unsafe".to_owned());
-        let survived = margin.and_then(|(it, _)| it.safe.and(it.survived));
+        let survived = margin.and_then(|(it, _)| it.safe_runs());
         return ShortCell {
             text,
             tone: Tone::Bad,

@@ -98,6 +98,12 @@ impl StoredMargin {
         self.safe.filter(|safe| Some(*safe) < self.breaks).unwrap_or(0)
     }
 
+    /// The number of runs that passed on the safe side; `None` if no size is safe, or the number was not stored.
+    #[doc(hidden)]
+    pub fn safe_runs(&self) -> Option<u64> {
+        self.safe.and(self.survived)
+    }
+
     /// The size on which a guard can rely. Another search may find a smaller value for an approximate margin, so only half
     /// of that counts.
     #[doc(hidden)]

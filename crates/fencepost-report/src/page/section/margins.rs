@@ -33,7 +33,7 @@ fn row(lock: &GridLock, cell: &Cell) -> Option<Markup> {
         dd {
             strong { (margin::long(cell)?) } ": " (lock.head.describe(&found.property))
             @if let Some(breaks) = found.safe.and(found.breaks) { " at " (margin::size(found, breaks)) }
-            @if let Some(runs) = found.safe.and(found.survived) { ". The safe side survived " (counted(runs, "run")) }
+            @if let Some(runs) = found.safe_runs() { ". The safe side survived " (counted(runs, "run")) }
             ". " code { "fencepost replay " (quoted(case)) }
         }
     })
