@@ -178,3 +178,23 @@ pub(crate) fn lines(column: &Column, cell: Option<&Cell>) -> impl Iterator<Item 
     };
     cell.and_then(with_harm).into_iter().chain(outage)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_margin_says_that_it_is_approximate_and_names_the_other_fault() {
+        let mut margin = StoredMargin::default();
+        margin.fault = Some("partition".to_owned());
+        margin.safe = Some(Span::from_millis(400).0);
+        margin.breaks = Some(Span::from_millis(410).0);
+        margin.times = 1;
+        assert_eq!((plain(&margin).as_deref(), beside(&margin)), (Some("cut > 400 ms"), None));
+        margin.approximate = true;
+        margin.beside =
+            vec![OtherFault { fault: "pause".to_owned(), size: Some(Span::from_millis(5_500).0) }];
+        assert_eq!(plain(&margin).as_deref(), Some("cut > ~400 ms"));
+        assert_eq!(beside(&margin).as_deref(), Some(", with a pause of 5.5 s"));
+    }
+}

@@ -202,3 +202,22 @@ impl StoredSweep {
         self.cases_in(STORIES)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn pause(safe: u64, approximate: bool) -> StoredMargin {
+        let (fault, breaks) = (Some("pause".to_owned()), Some(safe + 100));
+        StoredMargin { fault, safe: Some(safe), breaks, times: 1, approximate, ..StoredMargin::default() }
+    }
+
+    #[test]
+    fn a_guard_relies_on_only_half_of_an_approximate_margin() {
+        let (exact, approximate, tried) = (pause(8_000, false), pause(8_000, true), Span(20_000));
+        assert_eq!([exact.dependable(), approximate.dependable()], [8_000, 4_000]);
+        assert!(pause(5_000, false).is_below(&exact, tried));
+        assert!(!pause(5_000, false).is_below(&approximate, tried));
+        assert!(pause(3_900, false).is_below(&approximate, tried));
+    }
+}
