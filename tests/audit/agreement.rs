@@ -44,13 +44,18 @@ fn exceeds(safe: f64, rounded: f64) -> bool {
 }
 
 /// Whether one answer reassures where the other does not.
-pub fn is_kinder(one: &Answer, other: &Answer) -> bool {
+fn is_kinder(one: &Answer, other: &Answer) -> bool {
     let is_wider = |margin: &Margin| {
         let same = other.margin(margin.harm).filter(|it| it.count == margin.count);
         same.zip(margin.safe_up_to()).is_some_and(|(same, safe)| exceeds(safe, same.tolerated()))
     };
     one.unclear.is_none()
         && (other.worst.is_some_and(|harm| one.misses(harm).is_some()) || one.margins.iter().any(is_wider))
+}
+
+/// Whether either answer is kinder than the other, or only one of them is clear.
+pub fn differ(one: &Answer, other: &Answer) -> bool {
+    is_kinder(one, other) || is_kinder(other, one) || one.unclear.is_some() != other.unclear.is_some()
 }
 
 fn renamed(setting: &Setting, answer: &Answer) -> Option<String> {
@@ -64,7 +69,7 @@ fn renamed(setting: &Setting, answer: &Answer) -> Option<String> {
 pub fn with_other_seed(setting: &Setting) -> Option<String> {
     let [one, other] =
         [0, 1].map(|search_seed| Answer::of("drawn", &Setting { search_seed, ..setting.clone() }.text()));
-    (is_kinder(&one, &other) || is_kinder(&other, &one)).then(|| format!("{one:?}, but {other:?}"))
+    differ(&one, &other).then(|| format!("{one:?}, but {other:?}"))
 }
 
 fn widened(setting: &Setting, answer: &Answer) -> Option<String> {

@@ -68,7 +68,7 @@ fn shortened_work_has_the_margins_of_the_whole_work() {
         let [safe, breaks] = ["safe", "breaks"].map(|key| grid["cells"][0]["margins"][0][key].as_u64());
         let do_brackets_meet = safe <= shortened.breaks && shortened.safe <= breaks;
         assert!(
-            safe.is_some() && do_brackets_meet,
+            safe.is_some() && shortened.safe.is_some() && do_brackets_meet,
             "{scenario:?}: {safe:?} to {breaks:?}, but {shortened:?}"
         );
     }

@@ -173,8 +173,7 @@ fn a_lock_has_the_same_cell_with_and_without_its_fenced_twin() {
         assert_eq!(alone["searched"], together["searched"]);
         let [alone, together] = [alone, together].map(|cell| Answer::of_cell(&cell));
         assert_eq!(alone.worst, Some(Harm::Data));
-        let differs = agreement::is_kinder(&alone, &together) || agreement::is_kinder(&together, &alone);
-        assert!(!differs, "{alone:?} and {together:?}");
+        assert!(!agreement::differ(&alone, &together), "{alone:?} and {together:?}");
     }
 }
 
