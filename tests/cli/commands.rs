@@ -92,18 +92,23 @@ fn check(project: &TempProject, command: &str) -> Result<(), String> {
 
 /// The Markdown files under a folder, as paths and texts.
 fn pages_in(folder: &Path) -> Vec<(String, String)> {
-    let mut pages = Vec::new();
+    files_in(folder, ".md")
+}
+
+/// The path and the text of each file with this ending.
+fn files_in(folder: &Path, ending: &str) -> Vec<(String, String)> {
+    let mut files = Vec::new();
     for entry in std::fs::read_dir(folder).unwrap().map(Result::unwrap) {
         let (path, name) = (entry.path(), entry.file_name().to_string_lossy().into_owned());
         let is_generated = [".", "target", "reports", "node_modules"].iter().any(|it| name.starts_with(it));
         if path.is_dir() && !is_generated {
-            pages.extend(pages_in(&path));
-        } else if name.ends_with(".md") {
-            pages.push((path.display().to_string(), std::fs::read_to_string(&path).unwrap()));
+            files.extend(files_in(&path, ending));
+        } else if name.ends_with(ending) {
+            files.push((path.display().to_string(), std::fs::read_to_string(&path).unwrap()));
         }
     }
-    pages.sort();
-    pages
+    files.sort();
+    files
 }
 
 /// The commands on a page: lines with a `$` prompt in code blocks, and inline code.
@@ -177,6 +182,10 @@ fn cargo_target_exists(command: &str) -> bool {
         ["cargo", "test"] | ["cargo", "run", "--example", "tokio", "--features", "tokio"] => true,
         ["cargo", "test", "--test", "main", lock] => file(format!("sims/locks/{lock}/mod.rs")),
         ["cargo", "test", "--workspace", "NAME", "--", "--ignored"] => true,
+        ["cargo", "test", "--workspace", name, "--", "--ignored"] => {
+            let sources = files_in(&Path::new(ROOT).join("tests"), ".rs");
+            sources.iter().any(|(_, text)| text.contains(&format!("fn {name}")))
+        }
         ["cargo", "test", "-p", package, ..] => file(format!("crates/{package}/Cargo.toml")),
         // `cargo build` and `cargo run` are meant for the projects in examples/programs, which
         // `cargo xtask programs` builds.
