@@ -58,6 +58,7 @@ pub(super) const PRESET: Preset = Preset {
         "a retried unlock counts only once in the library; in the model a release without an answer releases all \
          nested holds",
         "one watchdog renews all locks of a client together, so the first renewal may come sooner",
+        "the watchdog's timer is up to 100 ms late; in the model it is always that late",
         "with replicas, the library waits for all of them up to `slavesSyncTimeout`, but one is enough; the model \
          waits for one",
         "after a restart of the server, the library may need seconds to reconnect; the model does so at once",
@@ -104,6 +105,9 @@ fn warnings(options: &Settings) -> Vec<String> {
     if is_watched && options.word(VERSION) == "3.0" { vec![ends.to_owned()] } else { Vec::new() }
 }
 
+/// The watchdog's timer fires at the next tick of a wheel. `ServiceManager.initTimer` chooses a tick of at most this length.
+const LONGEST_TICK: Span = Span::from_millis(100);
+
 const RETRIES_BEFORE_3_48: &[(&str, MakeValue)] =
     &[("retryAttempts", || 3.into()), ("retryInterval", || Span::from_millis(1_500).into())];
 
@@ -131,11 +135,13 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("drift-allowance", 0.into()),
         ("command-timeout", as_timeout(options.span("timeout"))),
     ];
-    // Seen in 4.8.0: the first renewal gets `NOSCRIPT`, and loads its script.
-    settings.extend((renew > Span::ZERO).then(|| ("loads-script", true.into())));
-    // The library keeps a pool of idle connections, so no retry of a renewal has to open one.
-    settings
-        .extend((renew > Span::ZERO).then(|| ("spare-connections", options.number("retryAttempts").into())));
+    if renew > Span::ZERO {
+        // Seen in 4.8.0: the first renewal gets `NOSCRIPT`, and loads its script.
+        settings.push(("loads-script", true.into()));
+        // The library keeps a pool of idle connections, so no retry of a renewal has to open one.
+        settings.push(("spare-connections", options.number("retryAttempts").into()));
+        settings.push(("timer-lag", LONGEST_TICK.into()));
+    }
     if options.number("replicas") > 0 {
         let confirmed = u64::from(options.flag("checkLockSyncedSlaves"));
         settings.push(("wait", confirmed.into()));

@@ -310,13 +310,13 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
     }
 }
 
-/// The tolerated pause is about the lease minus the renewal period, and minus the second before a renewal is retried.
+/// The tolerated pause is about the lease minus the renewal period, the timer's lag, and the second before a renewal is retried.
 #[test]
 fn a_watchdog_lock_tolerates_its_lease_minus_the_renewal_period() {
     let file = "lock = { preset = 'redisson-rlock' }\n[environment]\nholds = { max = '10m' }";
     let advised = Advised::about(&[Hazard::Pause], file);
     let pause = advised.safe_millis(Hazard::Pause);
-    assert!((18_900..19_200).contains(&pause), "expected 30s minus 10s minus 1s, found {pause} ms");
+    assert!((18_800..19_100).contains(&pause), "expected 30s minus 10.1s minus 1s, found {pause} ms");
 }
 
 #[test]

@@ -21,7 +21,7 @@ fn a_weakened_setting_fails_ci_at_its_line() {
     assert_eq!((losses[0].hazard, losses[0].line), (Hazard::Pause, 2));
     let annotation = report::advice::annotations(&new.file, Some(&old.file), &losses, Some("lock.toml"));
     assert!(annotation.starts_with("::error file=lock.toml,line=2,"), "{annotation}");
-    assert!(annotation.contains("lockWatchdogTimeout 30s → 5s: safe pause 18.9"), "{annotation}");
+    assert!(annotation.contains("lockWatchdogTimeout 30s → 5s: safe pause 18.8"), "{annotation}");
     assert!(annotation.contains(", floor 5s"), "{annotation}");
     assert_eq!(old.losses(Some(&new)), []);
     assert_eq!(changes(&new.file, &old.file).len(), 1);

@@ -303,11 +303,14 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Extends the lease to a full `ttl` from now.
     pub(super) async fn extend_lease(&self, held: &TenureState) -> Extended {
         if self.settings.loads_script && self.settings.renew.is_some() && !self.has_script.get() {
-            // A read stands in for `SCRIPT LOAD`, which changes no key either.
-            let load = |_| Command::Get { key: held.entry.key.clone() };
-            let loaded = self.send_with_retry(Purpose::Extend, self.settings.command_retries, load, || ());
-            if !matches!(Box::pin(loaded).await.reply, Reply::Done(_)) {
-                return Extended::Unreachable;
+            for _ in 0..self.settings.script_requests() {
+                // A read stands in for each of these requests, which change no key either.
+                let load = |_| Command::Get { key: held.entry.key.clone() };
+                let loaded =
+                    self.send_with_retry(Purpose::Extend, self.settings.command_retries, load, || ());
+                if !matches!(Box::pin(loaded).await.reply, Reply::Done(_)) {
+                    return Extended::Unreachable;
+                }
             }
             self.has_script.set(true);
         }

@@ -85,13 +85,24 @@ settings! {
         /// whether the first renewal of a process has to load its script first; if that request is late, it
         /// renews nothing
         loads_script: bool = false;
+        /// how much later than `renew` the timer of a renewal fires
+        timer_lag: Span = Span::ZERO, PAUSE;
     }
-    adjust RedisSettings::with_ordered_pauses
+    adjust RedisSettings::as_used
 }
 
 impl RedisSettings {
-    fn with_ordered_pauses(self) -> RedisSettings {
-        RedisSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
+    /// Puts the pauses in order, and moves the timer's lag into the interval of renewals.
+    fn as_used(self) -> RedisSettings {
+        let retry_max = self.retry_max.max(self.retry_min);
+        let renew = self.renew.map(|interval| interval + self.timer_lag);
+        RedisSettings { retry_max, renew, timer_lag: Span::ZERO, ..self }
+    }
+
+    /// The number of requests that have to be answered before the first renewal: the one that gets `NOSCRIPT`, and
+    /// `SCRIPT LOAD`.
+    pub(crate) const fn script_requests(&self) -> u64 {
+        if self.loads_script { 2 } else { 0 }
     }
 
     /// Time from sending an acquire or an extension to the deadline: `ttl` less the drift allowance
@@ -162,7 +173,7 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
         .idle(!redis.expiry, &of_expiry, "the key has no expiry")
         .idle_without_renewal(
             settings,
-            &["loss-notice", "failed-renewal", "spare-connections", "loads-script"],
+            &["loss-notice", "failed-renewal", "spare-connections", "loads-script", "timer-lag"],
         )
         .idle(
             redis.failed_renewal == FailedRenewal::Stop,

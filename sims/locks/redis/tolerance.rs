@@ -25,7 +25,7 @@ pub(crate) fn lease(settings: &RedisSettings, inputs: &ToleranceContext<'_>) -> 
         retries_refused: settings.refused_again,
         retransmit: inputs.retransmit,
         spare_connections: settings.spare_connections,
-        loads_script: settings.loads_script,
+        script_requests: settings.script_requests(),
     });
     LeaseTiming {
         ttl: settings.key_ttl(),
@@ -45,7 +45,7 @@ pub(crate) fn lease(settings: &RedisSettings, inputs: &ToleranceContext<'_>) -> 
         unchecked_releases: (!settings.checks_owner()).then_some(1 + settings.command_retries),
         retry_pauses: (1..=settings.acquire_retries()).map(|retry| settings.pause_before(retry)).collect(),
         cleans_up: settings.clean_up,
-        renewal_round_trips: 1 + u64::from(settings.loads_script),
+        renewal_round_trips: 1 + settings.script_requests(),
         ..LeaseTiming::plain(inputs, settings.command_timeout, settings.retry_max)
     }
 }

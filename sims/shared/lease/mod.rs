@@ -206,7 +206,7 @@ impl LeaseTiming {
     /// A pause can let the request for a script time out. The renewal then has to wait for a retry.
     fn pause_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
         let (limit, arithmetic) = self.shift_tolerance(ttl);
-        let is_at_risk = |it: &&Renewals| it.loads_script && it.request_timeout < self.slack(ttl);
+        let is_at_risk = |it: &&Renewals| it.script_requests > 0 && it.request_timeout < self.slack(ttl);
         let Some(renewals) = self.needed_renewals(ttl).ok().filter(is_at_risk) else {
             return (limit, arithmetic);
         };
@@ -355,10 +355,12 @@ impl LeaseTiming {
             _ => format!("fails, and the last one in time is sent {} later", rounded(limit)),
         };
         let text = format!("connection {how}: the renewal {every} into the ttl of {ttl} {last}");
-        match renewals.loads_script && limit > Span::ZERO {
-            true => (limit.saturating_sub(self.round_trip), format!("{text} − a round trip for the script")),
-            false => (limit, text),
+        let trips = renewals.script_requests;
+        if trips == 0 || limit == Span::ZERO {
+            return (limit, text);
         }
+        let loading = self.round_trip.saturating_mul(trips);
+        (limit.saturating_sub(loading), format!("{text} − {trips} round trips for the script"))
     }
 
     /// The number of replies from the store that may be lost in a row without harm.

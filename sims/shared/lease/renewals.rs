@@ -20,8 +20,8 @@ pub(crate) struct Renewals {
     pub retransmit: Span,
     /// The number of further open connections, each of which serves one retry.
     pub spare_connections: u64,
-    /// Whether a renewal is sent only after another request has been answered.
-    pub loads_script: bool,
+    /// The number of requests for a script that have to be answered before a renewal is sent.
+    pub script_requests: u64,
 }
 
 /// How a connection fails.
@@ -55,7 +55,7 @@ impl Renewals {
             retries_refused: false,
             retransmit,
             spare_connections: 0,
-            loads_script: false,
+            script_requests: 0,
         }
     }
 
@@ -201,7 +201,7 @@ mod tests {
             retries_refused: true,
             retransmit: Span::from_millis(200),
             spare_connections: 0,
-            loads_script: false,
+            script_requests: 0,
         }
     }
 

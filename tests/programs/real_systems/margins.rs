@@ -18,9 +18,10 @@ use std::sync::LazyLock;
 static CATALOGUE: LazyLock<Catalogue> = LazyLock::new(fencepost_catalogue::catalogue);
 
 const LEASE: Span = Span::from_secs(10);
-/// Work that fits into the lease, and work that needs renewals.
+/// Work that fits into the lease.
 const SHORT_WORK: Span = Span::from_millis(1_500);
-const LONG_WORK: Span = Span::from_secs(15);
+/// Work that needs renewals. It also outlasts a rival that waits for a whole lease, gets a time-out, and asks again.
+const LONG_WORK: Span = Span::from_secs(20);
 /// The time of every message.
 const LATENCY: Span = Span::from_millis(10);
 /// The sizes that are tried where the search finds no margin, in milliseconds.
@@ -250,6 +251,10 @@ fn worth_a_strike(mut requests: Vec<Sent>) -> Vec<Sent> {
     requests
 }
 
+fn redisson() -> Pair {
+    Pair::new("redisson-rlock", "lockWatchdogTimeout = '10s'", LONG_WORK)
+}
+
 fn node_redlock() -> Pair {
     Pair::new("node-redlock", "duration = '10s'", SHORT_WORK)
 }
@@ -283,11 +288,28 @@ fn redsync_has_the_margins_of_its_preset() {
 #[test]
 #[ignore = "needs --long, tracing, examples, redis-server"]
 fn redisson_has_the_margins_of_its_preset() {
-    Pair::new("redisson-rlock", "lockWatchdogTimeout = '10s'", LONG_WORK).assert_agrees();
+    redisson().assert_agrees();
 }
 
 #[test]
 #[ignore = "needs --long, tracing, examples, etcd"]
 fn the_mutex_of_etcd_has_the_margins_of_its_preset() {
     Pair::new("etcd-mutex", "WithTTL = '10s', members = 1, watches-done = true", LONG_WORK).assert_agrees();
+}
+
+/// The library's timer is late, so it loses its lease in a pause that is shorter than two thirds of the lease.
+#[test]
+#[ignore = "needs the gate"]
+fn the_preset_of_redisson_needs_its_late_timer_to_lose_the_lease_as_early_as_the_library() {
+    let size = Span::from_millis(6_600);
+    let is_harmed = |pair: &Pair, call: &str| {
+        let requests = pair.requests_of_preset().into_iter().filter(|(it, _)| *it == call);
+        let mut faults = requests.flat_map(|(_, sent)| Strike::Pause.faults(sent, size));
+        faults.any(|fault| pair.preset_has_two_holders(&fault, size))
+    };
+    let punctual = Pair { settings: "timer-lag = '0s'", ..redisson() };
+    for call in ["acquire", "extend"] {
+        assert!(is_harmed(&redisson(), call), "{call}");
+        assert!(!is_harmed(&punctual, call), "{call}");
+    }
 }

@@ -33,6 +33,7 @@ const LEFT_OUT: &[&str] = &[
     "owner-check",
     "spare-connections",
     "loads-script",
+    "timer-lag",
     "replicas",
 ];
 
