@@ -42,12 +42,12 @@ pub(super) struct CandidateId {
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(super) struct Aim {
     pub group: usize,
-    pub step: Step,
+    pub step: Arc<Step>,
 }
 
 impl World {
     pub fn new(mut plan: Plan, cast: Cast) -> World {
-        plan.faults.clear();
+        plan.faults = Vec::new();
         let id = Class::of((plan.key, plan.case.seed, &plan.workload, &plan.network));
         World { plan, cast, latecomer: None, recipe: None, id, is_seed: false }
     }

@@ -5,6 +5,7 @@ use super::ends::{Class, Course};
 use super::faults::{Faults, Origin, origin, resize, size_of};
 use super::refute::Upheld;
 use super::stage::{Cast, Stage};
+use super::starts::StartParts;
 use super::tenures::{Recipe, Tenure};
 use super::trial::{self, Broken, Rig, Sight, Trial, broken_in};
 use super::twin::{Key, TwinRuns};
@@ -96,6 +97,7 @@ pub(super) struct Runner<'a> {
     pub from_twin: TwinRuns,
     /// The tenures that were recorded for attacks, by their recipes and numbers.
     pub further_tenures: BTreeMap<(Recipe, u64), Rc<Tenure>>,
+    pub start_parts: StartParts,
     /// The properties that some run could not judge.
     unjudged: BTreeSet<&'static str>,
     /// The faults of the file after which a rival was still there. `None` stands for any run with a rival.
@@ -136,6 +138,7 @@ impl<'a> Runner<'a> {
             for_twin: None,
             from_twin: TwinRuns::default(),
             further_tenures: BTreeMap::new(),
+            start_parts: StartParts::default(),
             unjudged: BTreeSet::new(),
             contested: BTreeSet::new(),
             is_out_of_budget: false,

@@ -2,6 +2,7 @@
 //!
 //! A step that repeats, such as a poll, a renewal or a heartbeat, counts with its first and its last occurrence.
 
+use super::ends::Class;
 use super::faults::resize;
 use crate::axis::{Axis, lost_in_a_row, numbered};
 use crate::search::{NamedPlace, named_in_order};
@@ -11,6 +12,8 @@ use fencepost_model::{
 };
 use fencepost_sim::{FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;
+use std::hash::Hash;
+use std::sync::Arc;
 
 /// A step of a tenure, by which it is recognised in other runs.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -67,13 +70,41 @@ impl Step {
 
 #[derive(Clone, Debug)]
 pub(super) struct Start {
-    pub step: Step,
+    pub step: Arc<Step>,
     pub at: Instant,
-    place: Placement,
-    /// The step of the holder that comes at this time. A pause waits for it, because that says more than a time.
-    point: Option<Placement>,
+    anchor: Arc<Anchor>,
+}
+
+/// The thing for which a fault waits before it begins.
+#[derive(Debug, Hash)]
+enum Anchor {
+    Time,
+    Point(Placement),
+    /// A step of the holder. A pause waits for it, because that says more than a time. Other faults wait for the time.
+    PointIfPause(Placement),
     /// The number of a message among those of its kind, and the client for which they are counted.
-    message: Option<(u32, Option<String>)>,
+    Message {
+        nth: u32,
+        client: Option<String>,
+    },
+}
+
+/// One copy of each step and anchor. A long attack keeps thousands of tenures, whose starts differ mostly in their times.
+#[derive(Default)]
+pub(super) struct StartParts {
+    steps: BTreeMap<Class, Arc<Step>>,
+    anchors: BTreeMap<Class, Arc<Anchor>>,
+}
+
+impl StartParts {
+    pub fn share(&mut self, start: &mut Start) {
+        share(&mut self.steps, &mut start.step);
+        share(&mut self.anchors, &mut start.anchor);
+    }
+}
+
+fn share<T: Hash>(known: &mut BTreeMap<Class, Arc<T>>, part: &mut Arc<T>) {
+    *part = known.entry(Class::of(&part)).or_insert_with(|| part.clone()).clone();
 }
 
 /// The times of one tenure in a recorded run.
@@ -152,7 +183,7 @@ impl Turn {
                     Action::Point(PointKind::Send, Some(label.to_string())),
                 ));
             }
-            if is_apart || !matches!(start.place, Placement::At(_)) {
+            if is_apart || matches!(*start.anchor, Anchor::Point(_) | Anchor::Message { .. }) {
                 all.push(start);
             }
         }
@@ -177,22 +208,22 @@ impl Turn {
             ProcessRole::Resource => Actor::Resource,
             ProcessRole::Server | ProcessRole::Probe => return None,
         };
-        Some(match &place.place.what {
-            FaultPlaceKind::Sent { label, .. } => Start {
-                place: Placement::WithMessage,
-                message: Some((place.nth, place.client.map(str::to_owned))),
-                ..self.start_at(place.place.at, actor, Action::Message(label))
-            },
-            FaultPlaceKind::Point { kind, message, .. } => {
-                let start = self.start_at(place.place.at, actor, Action::Point(*kind, message.clone()));
-                match (*kind, place.role) {
-                    (PointKind::Send, ProcessRole::Client) => Start { place: place.placement(), ..start },
-                    _ if actor == Actor::Rival => return None,
-                    _ if actor == Actor::Holder => Start { point: Some(place.placement()), ..start },
-                    _ => start,
-                }
+        let (action, anchor) = match &place.place.what {
+            FaultPlaceKind::Sent { label, .. } => {
+                let anchor = Anchor::Message { nth: place.nth, client: place.client.map(str::to_owned) };
+                (Action::Message(label), anchor)
             }
-        })
+            FaultPlaceKind::Point { kind, message, .. } => {
+                let anchor = match (*kind, place.role) {
+                    (PointKind::Send, ProcessRole::Client) => Anchor::Point(place.placement()),
+                    _ if actor == Actor::Rival => return None,
+                    _ if actor == Actor::Holder => Anchor::PointIfPause(place.placement()),
+                    _ => Anchor::Time,
+                };
+                (Action::Point(*kind, message.clone()), anchor)
+            }
+        };
+        Some(Start { anchor: Arc::new(anchor), ..self.start_at(place.place.at, actor, action) })
     }
 
     fn start_at(&self, at: Instant, actor: Actor, action: Action) -> Start {
@@ -202,23 +233,23 @@ impl Turn {
             _ => Phase::Releasing,
         };
         let step = Step { phase, actor, action, is_after_timer: false, is_last: false };
-        Start { step, at, place: Placement::At(at.since(Instant::START)), point: None, message: None }
+        Start { step: Arc::new(step), at, anchor: Arc::new(Anchor::Time) }
     }
 }
 
 fn first_and_last(all: Vec<Start>) -> Vec<Start> {
     let mut first: Vec<Start> = Vec::new();
-    let mut last: BTreeMap<Step, Start> = BTreeMap::new();
+    let mut last: BTreeMap<Arc<Step>, Start> = BTreeMap::new();
     let mut has_timer_fired = false;
     for mut start in all {
-        let Step { phase, actor, .. } = start.step;
+        let Step { phase, actor, .. } = *start.step;
         let is_of_holder = phase == Phase::Holding && matches!(actor, Actor::Holder | Actor::ServerForHolder);
         has_timer_fired |= start.step.is_timer();
-        start.step.is_after_timer = is_of_holder && has_timer_fired;
+        Arc::make_mut(&mut start.step).is_after_timer = is_of_holder && has_timer_fired;
         if first.iter().rev().all(|known| known.step != start.step) {
             first.push(start);
         } else if start.step.actor != Actor::Rival && start.step.actor != Actor::Server {
-            start.step.is_last = true;
+            Arc::make_mut(&mut start.step).is_last = true;
             last.insert(start.step.clone(), start);
         }
     }
@@ -228,7 +259,7 @@ fn first_and_last(all: Vec<Start>) -> Vec<Start> {
 impl Start {
     /// Whether this is a step of the fault's target, or of a message that the fault can hold up.
     pub fn suits(&self, fault: &Fault, plan: &Plan, axis: Option<Axis>) -> bool {
-        let Step { phase, actor, action, .. } = &self.step;
+        let Step { phase, actor, action, .. } = &*self.step;
         let is_message = matches!(action, Action::Message(_));
         let Some(target) = fault.target() else { return is_message && *actor != Actor::Rival };
         if axis == Some(Axis::DriftPpm) {
@@ -251,12 +282,19 @@ impl Start {
     /// Places a fault here. A fault of an axis that is meant for the holder strikes `client`, even before its grant.
     pub fn place(&self, mut fault: PlannedFault, client: Option<&str>) -> PlannedFault {
         let is_pause_of_axis = client.is_some() && fault.what.facts().impact == FaultImpact::Stop;
-        fault.place = self.point.clone().filter(|_| is_pause_of_axis).unwrap_or(self.place.clone());
-        if let (Fault::Message { kind, nth, client, .. }, Action::Message(label), Some(message)) =
-            (&mut fault.what, &self.step.action, &self.message)
+        fault.place = match &*self.anchor {
+            Anchor::Point(point) => point.clone(),
+            Anchor::PointIfPause(point) if is_pause_of_axis => point.clone(),
+            Anchor::Time | Anchor::PointIfPause(_) => Placement::At(self.at.since(Instant::START)),
+            Anchor::Message { .. } => Placement::WithMessage,
+        };
+        if let Fault::Message { kind, nth, client, .. } = &mut fault.what
+            && let Action::Message(label) = self.step.action
+            && let Anchor::Message { nth: number, client: counted_for } = &*self.anchor
         {
-            *kind = (*label).to_owned();
-            (*nth, *client) = message.clone();
+            *kind = label.to_owned();
+            *nth = *number;
+            client.clone_from(counted_for);
         }
         if let (Some(FaultParameter::Who(who @ Target::Holder)), Some(client)) =
             (fault.what.parameter_mut("who"), client)

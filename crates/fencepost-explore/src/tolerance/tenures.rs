@@ -260,7 +260,11 @@ pub(super) fn further_tenure(
     let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
     let key = (Recipe { speed, work, rivals }, number);
     if !runner.further_tenures.contains_key(&key) && !runner.is_over() {
-        let tenure = record(runner, FIRST_FURTHER_SEED + number, key.0)?;
+        let mut tenure = record(runner, FIRST_FURTHER_SEED + number, key.0)?;
+        // Only the survey reads the usual events.
+        tenure.usual.clear();
+        tenure.starts.iter_mut().for_each(|start| runner.start_parts.share(start));
+        tenure.starts.shrink_to_fit();
         runner.further_tenures.insert(key, Rc::new(tenure));
     }
     Ok(runner.further_tenures.get(&key).cloned())

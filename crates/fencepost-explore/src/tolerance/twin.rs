@@ -19,7 +19,9 @@ pub(crate) struct TwinRuns {
 }
 
 /// Outlines take much memory, so no further one is kept beyond this many events and places.
-const MOST_RECORDED_ENTRIES: usize = 150_000;
+const MOST_RECORDED_ENTRIES: usize = 60_000;
+/// The same for trials. Later ones belong to long attacks, which go another way for the twin.
+const MOST_TRIALS: usize = 2_000;
 
 /// A candidate, and the way in which it was run.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -45,7 +47,7 @@ pub(crate) fn are_twins(scenario: &Scenario, fenced: &Variant, plain: &Variant) 
 
 impl TwinRuns {
     pub(super) fn keep(&mut self, key: Key, candidate: &Candidate, trial: &Trial) {
-        if can_share(candidate, &trial.runs) {
+        if self.trials.len() < MOST_TRIALS && can_share(candidate, &trial.runs) {
             self.trials.insert(key, trial.clone());
         }
     }
