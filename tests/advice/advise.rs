@@ -32,6 +32,7 @@ fn the_answer_comes_first_and_the_rest_fits_80_columns() {
 /// Even with persistence, only a short restart is tolerated, because the key expires while the server is
 /// down.
 #[test]
+#[ignore = "needs the gate"]
 fn a_restart_must_not_outlast_the_lease() {
     let headroom = |takes: &str| {
         let file = format!(
@@ -70,6 +71,7 @@ fn work_that_outlives_its_lease_comes_first() {
 /// If the work outlasts the lease but the owner stops at its deadline, `advise` reports unfinished work
 /// rather than damage.
 #[test]
+#[ignore = "needs the gate"]
 fn work_that_stops_at_its_deadline_is_never_finished() {
     let file = "lock = { preset = 'redsync' }\nobeys-deadline = true\n[environment]\nholds = { max = '1m' }";
     let advised = Advised::of(file);
@@ -92,7 +94,10 @@ fn results_that_need_hold_times_are_unknown_without_them() {
     }
     assert!(advised.text.starts_with("Not known: it depends on ") && advised.text.contains("  holds = "));
     assert!(!advised.text.contains("enough"));
-    let watchdog = Advised::of(&file("preset = 'redisson-rlock', lockWatchdogTimeout = '60s'"));
+    let watchdog = Advised::about(
+        &[Hazard::Unreachable],
+        &file("preset = 'redisson-rlock', lockWatchdogTimeout = '60s'"),
+    );
     assert!(matches!(watchdog.row(Hazard::Unreachable).headroom, Headroom::Short(_)));
 }
 

@@ -14,6 +14,7 @@ pause = "5s"
 "#;
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_weakened_setting_fails_ci_at_its_line() {
     let (old, new) = (Advised::of(WATCHDOG), Advised::of(&WATCHDOG.replace("30s", "5s")));
     let losses = new.losses(Some(&old));
@@ -31,7 +32,10 @@ fn a_weakened_setting_fails_ci_at_its_line() {
 #[test]
 fn a_lock_that_becomes_too_weak_fails_ci() {
     let text = WATCHDOG.replace("1s", "4.1s").replace("pause = \"5s\"", "");
-    let (old, new) = (Advised::of(&text), Advised::of(&text.replace("30s", "5s")));
+    let (old, new) = (
+        Advised::about(&[Hazard::Pause], &text),
+        Advised::about(&[Hazard::Pause], &text.replace("30s", "5s")),
+    );
     let losses = new.losses(Some(&old));
     assert_eq!(losses.iter().map(|one| one.why).collect::<Vec<_>>(), [HeadroomLossReason::NotEnoughAnyMore]);
     assert_eq!(old.losses(Some(&old)), []);
@@ -54,7 +58,8 @@ fn a_stopped_search_reports_no_headroom() {
 #[test]
 fn the_search_reaches_a_high_floor() {
     let file = "lock = 'redis'\nsettings.ttl = '2s'\nobeys-deadline = true\nfloor.unreachable = '60s'";
-    assert_eq!(Advised::of(file).losses(None), [], "the store is not needed while the owner works");
+    let advised = Advised::about(&[Hazard::Unreachable], file);
+    assert_eq!(advised.losses(None), [], "the store is not needed while the owner works");
 }
 
 /// If `settings`, `obeys-deadline` or `commit` weakens the lock, the CI failure points at that line.

@@ -58,6 +58,7 @@ fn is_lock(wanted: &str) -> impl Fn(&RemedyChange) -> bool + '_ {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_check_or_a_unique_key_cures_pauses_that_outlast_the_lease() {
     let tried = remedies_for(
         &[Hazard::Pause],

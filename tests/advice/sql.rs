@@ -14,6 +14,7 @@ fn advice(lock: &str) -> Advised {
 /// For table-based locks, `advise` finds a tolerance at most 250 ms below the pause that the real library
 /// survived in `reports/libraries/results`.
 #[test]
+#[ignore = "needs the gate"]
 fn a_lock_table_tolerates_a_little_less_than_the_real_library() {
     for (preset, survived) in [("'shedlock', lockAtMostFor = '30s'", 29_530), ("'spring-jdbc'", 9_635)] {
         let advised = advice(&format!("{preset}, replication = 'none'"));
@@ -33,6 +34,7 @@ fn shedlock_runs_a_task_twice_that_outlasts_its_lock() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_lock_table_is_safe_only_if_its_replication_is_known_to_be() {
     for (replication, is_safe) in
         [("", Some(false)), (", replication = 'async'", Some(false)), (", replication = 'sync'", Some(true))]

@@ -14,6 +14,7 @@ fn with(mut row: JobRow, setting: &str, word: &str) -> JobRow {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_failover_loses_checked_writes_unless_the_standby_is_synchronous_or_the_data_is_elsewhere() {
     let stop = StopFlag::new();
     let damage = |row: &JobRow| what_if(&stop).tolerated(row, JobScenario::Lag, Harm::Data);

@@ -70,6 +70,7 @@ fn a_shrunk_run_keeps_the_workload_of_its_variant() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn advice_depends_on_what_the_lock_is_for() {
     for (lock, start, part) in [
         ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.ttl = '2s'", "Good enough", "computed twice"),

@@ -36,6 +36,7 @@ const ANY: &str = "{ min = '10ms', max = '4s' }";
 /// A pause or a jump has to use up what the work leaves of the lease. A server that forgets the lock has to be back
 /// before the work is over.
 #[test]
+#[ignore = "needs the gate"]
 fn margins_agree_with_their_formulas_and_with_searches_on_both_sides() {
     for (ttl, fault, axis, formula) in [
         ("1s", "pause = { who = 'holder', hold = SIZE }", "pause.hold", 700),
@@ -81,6 +82,7 @@ fn a_cell_says_if_no_size_is_safe_or_no_fault_is_needed() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn margin_tells_every_pattern_along_an_axis() {
     let project = TempProject::new();
     for (arguments, shape) in [

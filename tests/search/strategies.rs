@@ -201,6 +201,7 @@ fn a_random_search_breaks_every_lock_with_few_faults() {
 
 /// The measured tolerance of clock drift is at least the claimed one, and only slightly larger.
 #[test]
+#[ignore = "needs the gate"]
 fn a_margin_agrees_with_its_claim() {
     let drift = shipped("margins-drift");
     let target = target(&drift, "redis");

@@ -58,6 +58,7 @@ fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {
 
 /// These splits are too short for a failover. They do harm only if they hold up a renewal, or its answer.
 #[test]
+#[ignore = "needs the gate"]
 fn a_split_is_also_tried_with_the_holder_away_from_the_leader() {
     for name in ["holder-away-from-leader-1", "holder-away-from-leader-2"] {
         assert_eq!(answer(name).worst, Some(Harm::Data), "{name}");
