@@ -10,7 +10,6 @@ mod pause_lists;
 mod plans;
 mod presets;
 mod reading;
-mod schema;
 mod shipped;
 mod vocabulary;
 mod within;

@@ -38,3 +38,10 @@ fn every_shipped_scenario_tells_its_story() {
         assert!(story.is_some_and(|line| line.starts_with("# ")), "{path} does not begin with its story");
     }
 }
+
+#[test]
+fn every_shipped_scenario_names_the_schema() {
+    let first = "#:schema ../scenario.schema.json\n";
+    let without = shipped().into_iter().filter(|file| !file.text.starts_with(first)).map(|file| file.path);
+    assert_eq!(without.collect::<Vec<_>>(), [""; 0], "the first line of a scenario is {first}");
+}

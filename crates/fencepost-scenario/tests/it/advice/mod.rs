@@ -7,27 +7,7 @@ use crate::vocabulary::vocabulary;
 use fencepost_scenario::{Advice, Diagnostics, parse_advice};
 
 /// A file with every section.
-pub const WHOLE: &str = r#"title = "The lock on orders"
-lock = "redis"
-settings = { ttl = "2s", fencing = true }
-gate = "token"
-obeys-deadline = false
-headroom = "5s"
-
-[environment]
-pause = { p50 = "8ms", p99 = "210ms", max = "4.1s", over = "30d", count = 12000 }
-unreachable = { p50 = "1s", max = "12s", over = "30d" }
-round-trip = { min = "200us", p50 = "1ms", p75 = "2ms", p90 = "3ms", p95 = "4ms", p99 = "8ms", p999 = "9ms", p9999 = "20ms", max = "40ms" }
-clock = { step = "200ms", drift = "200ppm" }
-failover = { detect = "5s", promote = "2s", lag = "100ms", per-year = 4 }
-holds = { per-day = 20000, p50 = "40ms", p99 = "1s", max = "2s" }
-
-[floor]
-pause = "5s"
-failover = "hold"
-drift = "300ppm"
-death = "hold"
-"#;
+pub const WHOLE: &str = include_str!("every_section.toml");
 
 const LOG: &str = "[0.100s][info][gc] GC(0) Pause Young (Normal) (G1 Evacuation Pause) 24M->4M(256M) 5.123ms\n\
                    [9.100s][info][gc] GC(1) Pause Young (Normal) (G1 Evacuation Pause) 24M->4M(256M) 7.5ms\n";

@@ -1,15 +1,19 @@
 //! The JSON schema accepts valid files and finds the errors that editors can find.
 
-use crate::never_panics;
-use crate::shipped::{File, shipped};
-use crate::vocabulary::vocabulary;
+#[path = "../../crates/fencepost-scenario/tests/it/vocabulary.rs"]
+mod vocabulary;
+
 use fencepost_scenario::keys::{FAULT, KeyType, fault_kinds};
-use fencepost_scenario::{advice_schema, schema};
+use fencepost_scenario::{advice_schema, parse_advice, schema};
 use jsonschema::Validator;
 use serde_json::Value;
+use vocabulary::vocabulary;
+use walkdir::WalkDir;
 
 /// The checked-in JSON schema, to which the first line of every scenario file points editors.
-const SHIPPED: &str = include_str!("../../../../scenarios/scenario.schema.json");
+const SHIPPED: &str = include_str!("../../scenarios/scenario.schema.json");
+const WHOLE_SCENARIO: &str = include_str!("../../crates/fencepost-scenario/tests/it/every_key.toml");
+const WHOLE_ADVICE: &str = include_str!("../../crates/fencepost-scenario/tests/it/advice/every_section.toml");
 
 fn validator(schema: &Value) -> Validator {
     jsonschema::draft7::new(schema).unwrap_or_else(|error| panic!("no draft-07 schema: {error}"))
@@ -32,21 +36,19 @@ fn error_text(validator: &Validator, text: &str) -> String {
 #[test]
 fn every_shipped_scenario_fits() {
     let validator = shipped_validator();
-    for File { path, text } in shipped() {
-        assert_eq!(error_text(&validator, &text), "", "{path}");
+    let entries = WalkDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")).into_iter();
+    let paths = entries.map(|entry| entry.unwrap().into_path());
+    let scenarios = Vec::from_iter(paths.filter(|path| path.extension().is_some_and(|end| end == "toml")));
+    assert!(!scenarios.is_empty());
+    for path in scenarios {
+        let text = std::fs::read_to_string(&path).unwrap();
+        assert_eq!(error_text(&validator, &text), "", "{}", path.display());
     }
 }
 
 #[test]
-fn every_shipped_scenario_names_the_schema() {
-    let first = "#:schema ../scenario.schema.json\n";
-    let without = shipped().into_iter().filter(|file| !file.text.starts_with(first)).map(|file| file.path);
-    assert_eq!(without.collect::<Vec<_>>(), [""; 0], "the first line of a scenario is {first}");
-}
-
-#[test]
 fn a_file_with_every_key_fits() {
-    assert_eq!(error_text(&of_vocabulary(), never_panics::WHOLE), "");
+    assert_eq!(error_text(&of_vocabulary(), WHOLE_SCENARIO), "");
 }
 
 #[test]
@@ -135,7 +137,7 @@ fn every_key_has_an_example_that_fits() {
 #[test]
 fn advice_has_a_schema_of_its_own() {
     let validator = validator(&advice_schema(&vocabulary()));
-    assert_eq!(error_text(&validator, crate::advice::WHOLE), "");
+    assert_eq!(error_text(&validator, WHOLE_ADVICE), "");
     let file = |more: &str| format!("lock = \"redis\"\n{more}\n");
     let environment = |more: &str| file(&format!("[environment]\n{more}"));
     for right in [
@@ -163,7 +165,8 @@ fn advice_has_a_schema_of_its_own() {
         file("[floor]\nfailover = \"5s\""),
     ] {
         assert_ne!(error_text(&validator, &wrong), "", "this fits:\n{wrong}");
-        assert!(crate::advice::read(&wrong).is_err(), "{wrong}");
+        let no_logs = |name: &str| Err(format!("{name} does not exist"));
+        assert!(parse_advice("lock.toml", &wrong, &vocabulary(), &no_logs).is_err(), "{wrong}");
     }
 }
 
