@@ -214,7 +214,8 @@ impl<'a> Runner<'a> {
         };
         self.for_twin.iter_mut().for_each(|twin| twin.keep_recording(key, candidate, &runs));
         let run = runs[0].1.clone();
-        let trial = Trial::of(candidate, runs, true);
+        // Courses take much memory, and the survey watches again the few recordings whose courses it needs.
+        let trial = Trial::of(candidate, runs, false);
         let outcome = self.note(candidate, trial, Purpose::Watch);
         self.outcomes.insert(candidate.key(), outcome);
         Ok(run)
