@@ -57,6 +57,8 @@ impl Widener<'_> {
             (cell.margin_of(Harm::Data)?, self.job.worst.get(&cell.row)?.damage.as_ref()?);
         let is_wider = |tolerated: &Tolerated| match tolerated {
             Tolerated::All => true,
+            // It was still shrinking when its search ended, so the gain may be none.
+            Tolerated::Margin(new) if new.approximate => false,
             Tolerated::Margin(new) => {
                 new.times >= margin.times && new.tolerated() > margin.tolerated() / 5 * 6
             }
