@@ -88,12 +88,12 @@ settings! {
         /// how much later than `renew` the timer of a renewal fires
         timer_lag: Span = Span::ZERO, PAUSE;
     }
-    adjust RedisSettings::as_used
+    adjust RedisSettings::normalised
 }
 
 impl RedisSettings {
     /// Puts the pauses in order, and moves the timer's lag into the interval of renewals.
-    fn as_used(self) -> RedisSettings {
+    fn normalised(self) -> RedisSettings {
         let retry_max = self.retry_max.max(self.retry_min);
         let renew = self.renew.map(|interval| interval + self.timer_lag);
         RedisSettings { retry_max, renew, timer_lag: Span::ZERO, ..self }
