@@ -127,7 +127,8 @@ fn renewal_fails_as_it_does_in_each_library() {
         (format!("{python}, version = '8.0.0', retries = 10"), 1_000..=1_500),
         ("preset = 'redisson-rlock'".to_owned(), 17_000..=17_600),
         // Redisson 3.17's watchdog stops once all retries of one renewal have failed.
-        ("preset = 'redisson-rlock', version = '3.17.7'".to_owned(), 4_495..=4_500),
+        // That is after three intervals of 1.5 s. Loading the script takes two round trips of 5 ms.
+        ("preset = 'redisson-rlock', version = '3.17.7'".to_owned(), 4_490..=4_490),
         // node-redlock's `using` has no time-out, and waits forever for the reply to an extension.
         ("preset = 'node-redlock', duration = '8s', using = true".to_owned(), 100..=650),
         ("preset = 'node-redlock', duration = '8s', using = true, servers = 3".to_owned(), 100..=650),
