@@ -13,7 +13,7 @@ use fencepost_explore::grid::{FaultFamily, Harm, Outage, weakest};
 use fencepost_model::{EndOfRun, Fault, Plan, Span};
 use fencepost_sim::RunResult;
 use fencepost_sweep::job::contradictions;
-use fencepost_sweep::store::SettingChange;
+use fencepost_sweep::store::{SettingChange, StoredMargin};
 use serde::{Deserialize, Serialize};
 
 /// The most changes that get a whole search, for one margin or outage.
@@ -55,15 +55,7 @@ impl Widener<'_> {
         let cell = weakest(&Vec::from_iter(cells.into_iter().map(|(_, cell)| cell)), Harm::Data)?;
         let ((margin, _), plan) =
             (cell.margin_of(Harm::Data)?, self.job.worst.get(&cell.row)?.damage.as_ref()?);
-        let is_wider = |tolerated: &Tolerated| match tolerated {
-            Tolerated::All => true,
-            // It was still shrinking when its search ended, so the gain may be none.
-            Tolerated::Margin(new) if new.approximate => false,
-            Tolerated::Margin(new) => {
-                new.times >= margin.times && new.tolerated() > margin.tolerated() / 5 * 6
-            }
-            Tolerated::Unknown(_) => false,
-        };
+        let is_wider = |tolerated: &Tolerated| is_clearly_wider(tolerated, margin);
         let is_spared = |run: &RunResult| {
             let mut broken = run.judgement.properties.iter().filter(|it| it.verdict.is_violated());
             broken.all(|it| Harm::of_property(it.property) != Harm::Data)
@@ -139,6 +131,17 @@ impl Widener<'_> {
     }
 }
 
+/// Whether a change has widened the margin by more than a fifth.
+fn is_clearly_wider(changed: &Tolerated, before: &StoredMargin) -> bool {
+    match changed {
+        Tolerated::All => true,
+        // The margin was still shrinking when its search ended, so the gain may be none.
+        Tolerated::Margin(new) if new.approximate => false,
+        Tolerated::Margin(new) => new.times >= before.times && new.tolerated() > before.tolerated() / 5 * 6,
+        Tolerated::Unknown(_) => false,
+    }
+}
+
 fn with_quick_restarts(plan: &Plan) -> Plan {
     let mut plan = plan.clone();
     for fault in &mut plan.faults {
@@ -147,4 +150,25 @@ fn with_quick_restarts(plan: &Plan) -> Plan {
         }
     }
     plan
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn margin(safe: u64, approximate: bool) -> StoredMargin {
+        let mut margin = StoredMargin::default();
+        margin.safe = Some(safe);
+        margin.breaks = Some(safe + 1);
+        margin.approximate = approximate;
+        margin
+    }
+
+    #[test]
+    fn a_change_helps_only_if_its_margin_is_clearly_wider_and_has_settled() {
+        let helps = |changed| is_clearly_wider(&Tolerated::Margin(changed), &margin(1_000, false));
+        assert!(helps(margin(1_300, false)));
+        assert!(!helps(margin(1_200, false)));
+        assert!(!helps(margin(9_000, true)));
+    }
 }
