@@ -188,3 +188,11 @@ fn a_harm_that_the_search_meets_in_passing_gets_a_margin() {
         assert!(answer.unclear.is_none() && answer.margins.len() > 1, "{name}: {answer:?}");
     }
 }
+
+/// Only one of the scenario's own runs has the false reply. A plain run has it too, after a restart of 3.33 s.
+#[test]
+#[ignore = "needs the gate"]
+fn a_harm_that_was_found_by_chance_gets_a_long_attack() {
+    let answer = answer("false-reply-by-chance");
+    assert!(matches!(answer.margin(Harm::Other).unwrap().safe, Some(Safe::UpTo(..3.33))), "{answer:?}");
+}

@@ -101,7 +101,7 @@ impl Narrower<'_, '_> {
 
     /// Narrows from the lead, and again from each run that refutes the result.
     fn unrefuted(&mut self, mut lead: Candidate, kind: FaultKind) -> Result<Limit, String> {
-        let mut attack = Attack::new(self.runner, self.survey.only_drawn(&self.failing));
+        let mut attack = Attack::new(self.runner, self.survey.cost_of_miss(&self.failing));
         loop {
             let edge = self.edge(lead, kind)?;
             let shortest = self.trimmed(edge.lead.clone())?;

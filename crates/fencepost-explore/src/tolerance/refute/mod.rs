@@ -44,9 +44,9 @@ pub(super) enum Verdict {
 }
 
 impl Attack {
-    /// `found_by` is the first run with the harm, if the enumeration has none.
-    pub fn new(runner: &Runner<'_>, found_by: Option<&Hit>) -> Attack {
-        let patience = Patience::new(runner.effort, found_by.map(|hit| hit.cost));
+    /// `cost_of_miss` is the number of steps that it took to find the harm, if the enumeration has missed it.
+    pub fn new(runner: &Runner<'_>, cost_of_miss: Option<u64>) -> Attack {
+        let patience = Patience::new(runner.effort, cost_of_miss);
         Attack { dice: Dice::new(runner.seed(0)), patience, draws: 0 }
     }
 

@@ -92,9 +92,16 @@ impl Survey {
         }
     }
 
-    /// The hit that found the first of these failing candidates; `None` if the enumeration has found that one.
-    pub fn only_drawn(&self, failing: &[Candidate]) -> Option<&Hit> {
-        self.drawn.iter().find(|hit| failing.first().is_some_and(|first| first.key() == hit.candidate.key()))
+    /// The steps that an attack has spent on finding the harm of these candidates; `None` if the enumeration has found it.
+    /// Zero if it was found by chance: in the scenario's own runs, or in a run that was made for another question.
+    pub fn cost_of_miss(&self, failing: &[Candidate]) -> Option<u64> {
+        let Some(first) = failing.iter().find(|it| !it.world.is_seed) else { return Some(0) };
+        let key = first.key();
+        if let Some(hit) = self.drawn.iter().find(|hit| hit.candidate.key() == key) {
+            return Some(hit.cost);
+        }
+        let is_enumerated = self.failing.iter().any(|it| it.key() == key);
+        (!is_enumerated).then_some(0)
     }
 
     pub fn with_failing_of(&self, other: &Survey) -> Survey {
