@@ -335,3 +335,39 @@ fn by_involvement<'a>(
     let (near, far): (Vec<_>, Vec<_>) = group.iter().partition(is_near);
     if near.is_empty() { (far, near) } else { (near, far) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tolerance::candidate::World;
+    use crate::tolerance::stage::Cast;
+    use fencepost_model::{Descriptor, Plan, WorkloadSpec};
+    use fencepost_scenario::{Vocabulary, parse};
+
+    fn plan(seed: u64) -> Plan {
+        let vocabulary = Vocabulary {
+            systems: vec![Descriptor { name: "none", ..Descriptor::EMPTY }],
+            workloads: vec![WorkloadSpec { name: "register", about: "" }],
+            ..Vocabulary::default()
+        };
+        let scenario = parse("calm", "calm.toml", "title = \"t\"\nlocks = [\"none\"]\n", &vocabulary);
+        scenario.unwrap().plan("none", seed)
+    }
+
+    #[test]
+    fn every_harm_that_the_enumeration_has_not_found_is_a_miss() {
+        let candidate = |world| Candidate::unaimed(Arc::new(world), Vec::new());
+        let [enumerated, attacked, met_in_passing] =
+            [1, 2, 3].map(|seed| candidate(World::new(plan(seed), Cast::AsWritten)));
+        let own_run = candidate(World::of_seed(plan(4)));
+        let survey = Survey {
+            failing: vec![own_run.clone(), enumerated.clone(), attacked.clone()],
+            drawn: vec![Hit { candidate: attacked.clone(), cost: 700 }],
+            ..Survey::default()
+        };
+        assert_eq!(survey.cost_of_miss(&[own_run.clone(), enumerated]), None);
+        assert_eq!(survey.cost_of_miss(&[attacked]), Some(700));
+        assert_eq!(survey.cost_of_miss(&[met_in_passing]), Some(0));
+        assert_eq!(survey.cost_of_miss(&[own_run]), Some(0));
+    }
+}
