@@ -29,6 +29,20 @@ pub struct Job {
     pub effort: Option<u64>,
 }
 
+impl Job {
+    /// The times that are given, each with the name that it has as an option and in a job file.
+    pub fn times(&self) -> impl Iterator<Item = (&'static str, Span)> {
+        let times = [
+            ("lease", self.lease),
+            ("work", self.work),
+            ("renew", self.renew),
+            ("latency", self.latency),
+            ("write-timeout", self.write_timeout),
+        ];
+        times.into_iter().filter_map(|(name, time)| Some((name, time?)))
+    }
+}
+
 /// The names that only a job can have, each with the workload that simulates it.
 pub const JOB_WORKLOADS: [(&str, &str); 3] =
     [("row", "register"), ("steps", "transfer"), ("call", "register")];

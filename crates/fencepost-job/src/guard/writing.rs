@@ -49,16 +49,9 @@ pub fn new_file(named: &[Variant], rows: &[JobRow], vocabulary: &Vocabulary) -> 
         locks = rows.iter().map(|row| &row.lock).collect();
         job = Job { lease: None, renew: None, servers: None, ..job };
     }
-    let times = [
-        ("lease", job.lease),
-        ("work", job.work),
-        ("renew", job.renew),
-        ("latency", job.latency),
-        ("write-timeout", job.write_timeout),
-    ];
     let mut numbers = String::from_iter(job.workload.map(|name| format!("workload = \"{name}\"\n")));
     numbers += "\n[job]\n";
-    numbers.extend(times.into_iter().filter_map(|(key, time)| Some(format!("{key} = \"{}\"\n", time?))));
+    numbers.extend(job.times().map(|(key, time)| format!("{key} = \"{time}\"\n")));
     numbers.extend(job.servers.map(|count| format!("servers = {count}\n")));
     let table =
         |lock: &&Variant| format!("\n[variant.{}]\n{}", Key::new(&lock.name), lines(lock, vocabulary));

@@ -138,15 +138,7 @@ impl CompareArgs {
 
     /// The question without the options that only shape its output.
     fn command(&self, job: &Job) -> String {
-        let times = [
-            ("lease", job.lease),
-            ("work", job.work),
-            ("renew", job.renew),
-            ("latency", job.latency),
-            ("write-timeout", job.write_timeout),
-        ];
-        let mut options =
-            Vec::from_iter(times.into_iter().filter_map(|(name, time)| Some((name, time?.to_string()))));
+        let mut options = Vec::from_iter(job.times().map(|(name, time)| (name, time.to_string())));
         options.extend(job.servers.map(|count| ("servers", count.to_string())));
         options.extend(job.workload.map(|name| ("workload", name.to_owned())));
         options.extend(self.effort.map(|effort| ("effort", effort.to_string())));
