@@ -54,6 +54,24 @@ fn skipping_does_not_prolong_the_outage_of_consul() {
     }
 }
 
+/// The server grants nothing for 90 s after its restart, and no event marks the end of that time.
+#[test]
+fn skipping_does_not_prolong_the_grace_period_of_nfs() {
+    for seed in 0..3 {
+        let [exact, skipping] = [false, true].map(|skips| {
+            let text = format!(
+                "format = 7\ntitle = 'Idle'\nlength = '30s'\nclients.count = 2\n\
+                 [workload]\nhold = '1s'\npatience = '1h'\nskip-idle = {skips}\n\
+                 [variant.it.lock]\npreset = 'filelock'\nmount = 'nfs'\n\
+                 [[fault]]\nat = '10s'\npower-cut = {{ who = 'server', restart-after = '2s' }}"
+            );
+            run_plan(&parse_scenario("idle", &text).plan("it", seed)).judgement.longest_outage
+        });
+        assert!(exact > Span::from_secs(85), "seed {seed}: {exact}");
+        assert!(skipping < exact + Span::from_secs(1), "seed {seed}: {skipping} against {exact}");
+    }
+}
+
 #[test]
 fn a_rival_that_arrives_after_the_holder_has_written_loses_nothing() {
     let pause = "pause = { who = 'holder', hold = '70s' }";

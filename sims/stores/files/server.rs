@@ -11,6 +11,9 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
+/// The timer for the end of the grace period. Those of the flocks have the number 0.
+const GRACE_ENDS: u32 = 1;
+
 words! {
     /// Where the file is.
     pub enum Mount {
@@ -184,6 +187,9 @@ impl Server for FileServer {
         world.report_up(false);
         if self.rules.mount == Mount::Nfs {
             self.grace_ends = world.mono() + self.rules.lease;
+            if world.skips_idle() {
+                world.timer(self.grace_ends, GRACE_ENDS);
+            }
         }
         self.flocks.iter_mut().for_each(|flock| flock.start(world, &self.rules, Span::ZERO));
         self.sweep_flocks(world);
@@ -209,7 +215,10 @@ impl Server for FileServer {
         world.reply(&from, result);
     }
 
-    fn timer(&mut self, world: &mut ServerContext<'_>, _timer: u32) {
+    fn timer(&mut self, world: &mut ServerContext<'_>, timer: u32) {
+        if timer == GRACE_ENDS {
+            world.end_idle_period();
+        }
         self.sweep_flocks(world);
     }
 

@@ -93,6 +93,13 @@ impl EventLog {
         self.news.as_ref().map_or(Instant::NEVER, |news| news.last)
     }
 
+    /// Counts a change as news, although no event shows it.
+    pub fn note_news(&mut self, at: Instant) {
+        if let Some(news) = &mut self.news {
+            news.last = at;
+        }
+    }
+
     pub fn last_fault(&self) -> Instant {
         self.news.as_ref().map_or(Instant::NEVER, |news| news.last_fault)
     }

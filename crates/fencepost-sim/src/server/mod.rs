@@ -145,6 +145,12 @@ impl<'a> ServerContext<'a> {
         self.state.idle.is_allowed()
     }
 
+    /// Ends an idle period, because the server now answers polls differently, and no event shows that.
+    #[doc(hidden)]
+    pub fn end_idle_period(&mut self) {
+        self.state.observer.log.note_news(self.state.now);
+    }
+
     /// Whether this run also skips the ticks that can change nothing, such as those of an election without a majority.
     #[doc(hidden)]
     pub fn skips_futile_ticks(&self) -> bool {
