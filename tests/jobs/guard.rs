@@ -84,6 +84,7 @@ fn a_wrong_job_is_refused_before_any_run() {
         ("lock = 'redis'\njob.leese = '9s'", "", "did you mean `lease`?"),
         ("lock = 'redis'\nfloor.data.pause = 'save'", "", "did you mean `safe`?"),
         ("gate = 'token'\nvariant.a.lock = 'raft'", "", "`gate` belongs to no variant"),
+        ("lock = 'redis'\njob.latency = '1h'", "", "too long, so check latency 1h"),
         ("format = 99\nlock = 'redis'\n[job]", "", "format 99"),
         ("lock = 'redis'\n[job]", "--lease 3s", "names all locks and numbers itself"),
         ("lock = 'redis'\n[job]", "--against lock.toml", "not a whole run of a job file"),

@@ -1,8 +1,9 @@
-//! Refuses a job that its locks cannot do.
+//! Refuses a job that its locks cannot do, or that cannot be simulated.
 
 use crate::kind::JobKind;
 use crate::rows::JobRow;
 use fencepost_model::Gate;
+use fencepost_scenario::{Diagnostics, Job};
 use fencepost_sweep::Refused;
 
 /// Refuses a kind of job that one of these locks cannot do.
@@ -17,6 +18,18 @@ pub(crate) fn check_kinds(rows: &[JobRow]) -> Result<(), Refused> {
         let (name, workload) = (&row.lock.name, row.job.workload.unwrap_or("row"));
         Err(Refused::bad(format!("`{name}` cannot run the workload `{workload}`: {why}"), help))
     })
+}
+
+/// Refuses a job whose generated scenario has errors. The user has not written that file, so its lines would not help.
+pub(crate) fn beyond_simulator(job: &Job, errors: &Diagnostics) -> Refused {
+    let (_, mut errors) = errors.with_lines();
+    let (_, first) = errors.next().expect("a refused scenario has an error");
+    let times = Vec::from_iter(job.times().map(|(name, time)| format!("{name} {time}")));
+    let given = if times.is_empty() { "the lock's settings".to_owned() } else { times.join(", ") };
+    Refused::bad(
+        format!("this job cannot be simulated: {}", first.message),
+        format!("a time is far too short or too long, so check {given}"),
+    )
 }
 
 /// The reason and the help; `None` if the row can do its job.

@@ -6,7 +6,7 @@ use crate::guard::judge::Guard;
 use crate::guard::writing::{Accept, new_file, with_floors};
 use crate::kind::JobKind;
 use crate::margins::limits::LockLimits;
-use crate::misfit::check_kinds;
+use crate::misfit::{beyond_simulator, check_kinds};
 use crate::rows::{JobRow, untested_workload};
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::{Times, work_under};
@@ -158,7 +158,8 @@ impl Request {
         let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
         for (kind, id, _) in JobScenario::ALL.iter().filter(|(it, ..)| it.matters_to(self.rows[0].kind())) {
             let called = folder.join(format!("{id}.toml")).display().to_string();
-            let scenario = parse(id, &called, &kind.text(&self.rows, &vocabulary), &vocabulary)?;
+            let scenario = parse(id, &called, &kind.text(&self.rows, &vocabulary), &vocabulary)
+                .map_err(|errors| beyond_simulator(&self.rows[0].job, &errors))?;
             let lacks_target =
                 |kind: &FaultKind| scenario.variants[0].unused.iter().any(|it| it.key == kind.word());
             if scenario.fault_kinds().iter().any(lacks_target) {

@@ -22,6 +22,7 @@ use fencepost_job::file::is_job;
 use fencepost_job::{Request, Wanted, named_variants};
 use fencepost_model::Span;
 use fencepost_report::ci::refusal_annotations;
+use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_scenario::{Job, MOST_EFFORT};
 use fencepost_sweep::{Catalogue, Refused, Seeds};
 use guard::GuardArgs;
@@ -43,7 +44,7 @@ pub(crate) struct CompareArgs {
     #[command(flatten)]
     pub job: JobArgs,
     /// Time after which a holder gives up a write to the data [default: 1s]
-    #[arg(long, value_name = "TIME", value_parser = time_of_job)]
+    #[arg(long, value_name = "TIME", value_parser = write_timeout)]
     pub write_timeout: Option<Span>,
     /// What the job does under the lock. That decides which harm counts, and which fix is right [default: row]
     ///
@@ -152,6 +153,11 @@ impl CompareArgs {
     pub fn names(&self) -> Vec<&str> {
         self.locks.iter().chain(&self.lock).map(|name| name.trim()).filter(|name| !name.is_empty()).collect()
     }
+}
+
+/// Many database drivers have no time-out by default, and write that as `0` or `none`.
+fn write_timeout(text: &str) -> Result<Span, String> {
+    time_of_job(text).map_err(|why| format!("{why}. If writes never time out, write `{}`", JOB_TIMES.end()))
 }
 
 pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &Supervision) -> Outcome {
