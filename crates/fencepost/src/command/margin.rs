@@ -181,7 +181,9 @@ impl MarginCommand<'_> {
 
 fn axis(word: &str) -> Result<Axis, Refused> {
     let names = Axis::ALL.iter().map(|(_, name, _)| *name);
-    Axis::of(word).ok_or_else(|| Refused::not_among(["axis", "axes"], word, names))
+    // The fault is called `partition` in scenarios.
+    let axis = if word == "partition.hold" { Some(Axis::CutHold) } else { Axis::of(word) };
+    axis.ok_or_else(|| Refused::not_among(["axis", "axes"], word, names))
 }
 
 fn value_of(axis: Axis, text: &str) -> Result<u64, Refused> {
