@@ -164,10 +164,11 @@ fn cause(margin: &StoredMargin) -> &'static str {
         Some(BoundedSkew | ClientClocksAgree) => "expiry compares two clocks",
         Some(BoundedDrift) => "a fast clock ends the lease early",
         Some(SessionSurvives) => "the holder outlasts its connection",
-        Some(RenewalsGetThrough) if !is_pause => "renewals fail, and the work goes on",
-        Some(RenewalsGetThrough | BoundedPause | OwnerObeysDeadline | WorkWithinLease) => {
-            "the work outlasts the lease"
+        Some(RenewalsGetThrough | BoundedPause | OwnerObeysDeadline | WorkWithinLease) if is_pause => {
+            "the lease ends during a pause"
         }
+        Some(RenewalsGetThrough) => "renewals fail, and the work goes on",
+        Some(BoundedPause | OwnerObeysDeadline | WorkWithinLease) => "the work outlasts the lease",
         Some(other) => fault_and_cure(*other).0,
     }
 }

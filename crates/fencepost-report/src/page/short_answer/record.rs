@@ -4,7 +4,7 @@ use super::assumed::MISTAKES;
 use super::choice::against_safe_row;
 use super::lock_table::server_loss;
 use super::{LIMITS, ShortAnswer, fixes, operations, picks};
-use crate::formatting::{distinct, either, list, markdown_sentence as text};
+use crate::formatting::{distinct, list, markdown_sentence as text};
 use crate::grid::margin::tolerated;
 use fencepost_job::{Choice, GuardedHarm, JobAnswer, Pick, RowAnswer, Tolerated};
 
@@ -12,7 +12,7 @@ impl ShortAnswer<'_> {
     /// Everything below the title. `None` unless the answer has a choice, or a reason against one.
     pub(in crate::page) fn record(&self) -> Option<String> {
         let (job, verdict) = (self.job.filter(|_| self.gives_advice())?, self.verdict.as_ref()?);
-        let names = either(job.named().map(|row| &row.name));
+        let names = list(job.named().map(|row| &row.name));
         let context = format!(
             "Several processes must not do one job at the same time. We have simulated {names} under crashes, partitions, \
              wrong clocks and pauses, with these settings."
