@@ -78,6 +78,21 @@ fn neither_the_order_of_the_names_nor_the_seeds_change_the_choice_or_the_costs()
 
 #[test]
 #[ignore = "needs the gate"]
+fn a_local_lock_file_is_named_as_local_and_is_not_preferred_to_a_distributed_lock() {
+    let (project, local) = (TempProject::new(), "With filelock, all clients have to run on one machine.");
+    let says_local = |args: &str| {
+        let text = project.run(&format!("compare {args} --work 500ms")).expect(0, &[]);
+        Vec::from_iter(text.split_whitespace()).join(" ").contains(local)
+    };
+    assert!(says_local("filelock"));
+    assert!(!says_local("filelock --set mount=nfs"));
+    let answer = event(&project.run("compare filelock redis --work 500ms --format json"), "answer");
+    assert_eq!(answer["for-double-work"], serde_json::json!(["redis"]));
+    assert_eq!(answer["for-correct-data"], serde_json::json!(["redis-versioned"]));
+}
+
+#[test]
+#[ignore = "needs the gate"]
 fn each_run_that_explains_a_difference_can_be_replayed() {
     let project = TempProject::new();
     let text =

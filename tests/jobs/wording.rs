@@ -2,6 +2,7 @@
 
 use crate::support::{CATALOGUE, ROOT, TempProject};
 use fencepost::ScenarioIndex;
+use fencepost_job::JobAnswer;
 use fencepost_report::page::{DataSheets, LoadedRun, short_answer};
 use fencepost_sweep::store::StoredSweep;
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
@@ -21,16 +22,21 @@ fn archive(name: &str) -> PathBuf {
 }
 
 /// The answer as the terminal shows it, without colours.
-fn worded(folder: &Path) -> String {
-    let loaded = LoadedRun::of(&StoredSweep::open(folder).unwrap()).unwrap();
+fn worded(loaded: &LoadedRun) -> String {
     let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
-    anstream::adapter::strip_str(&short_answer(&loaded, &sheets, 100)).to_string()
+    anstream::adapter::strip_str(&short_answer(loaded, &sheets, 100)).to_string()
 }
 
 fn stored(name: &str) -> String {
+    edited(name, |_| {})
+}
+
+fn edited(name: &str, edit: impl FnOnce(&mut JobAnswer)) -> String {
     let project = TempProject::new();
     tar::Archive::new(GzDecoder::new(File::open(archive(name)).unwrap())).unpack(&project.folder).unwrap();
-    worded(project.folder.path())
+    let mut loaded = LoadedRun::of(&StoredSweep::open(project.folder.path()).unwrap()).unwrap();
+    edit(loaded.answer.as_mut().unwrap());
+    worded(&loaded)
 }
 
 #[track_caller]
@@ -67,11 +73,21 @@ fn two_locks_get_their_differences_and_a_choice_for_each_need() {
             "the holder's death for 2 h 11 min for 30 s",
             "pg-advisory-lock: the server notices a dead holder late",
             "redisson-rlock: a restart forgets the lock",
+            "redisson-rlock: the lease ends during a pause",
             "Take redisson-rlock to avoid double work, and pg-advisory-lock with its own transaction",
             "With pg-advisory-lock, a failover or restore strikes the data too",
             "What should you know about the library?",
         ],
     );
+}
+
+#[test]
+fn a_headline_counts_the_locks_of_a_large_tie() {
+    let text = edited("two-locks", |answer| {
+        let tied = &mut answer.picks.as_mut().unwrap().correct_data.rows;
+        *tied = tied.repeat(5);
+    });
+    assert_says(&text, &["and one of 5 locks with its own transaction to keep data correct"]);
 }
 
 #[test]

@@ -105,6 +105,11 @@ impl JobRow {
     }
 }
 
+/// Whether the lock excludes only the processes of one machine, because their kernel keeps it.
+pub(crate) fn is_local(lock: &Variant) -> bool {
+    (lock.descriptor.machines)(&lock.settings).iter().any(|machine| machine.role == "kernel")
+}
+
 /// The workload that a job names, if the runs of `advise` and `remedies` have another one. They update one row.
 pub(crate) fn untested_workload(job: &Job) -> Option<&'static str> {
     job.workload.filter(|name| ![USUAL_WORKLOAD, JobKind::Row.word()].contains(name))

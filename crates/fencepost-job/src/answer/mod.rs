@@ -17,7 +17,7 @@ use crate::mistake::MistakeResult;
 use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
 use crate::request::Request;
-use crate::rows::JobRow;
+use crate::rows::{JobRow, is_local};
 use crate::scenarios::faults::JobScenario;
 use crate::trials::widening::{ShorterOutage, Widening};
 use choice::{Choice, Objection};
@@ -108,6 +108,9 @@ pub struct RowAnswer {
     /// Whether failovers, restores and empty disks of the lock's database have struck the data too.
     #[serde(default)]
     pub keeps_data_with_lock: bool,
+    /// Whether the lock excludes only the processes of one machine.
+    #[serde(default)]
+    pub is_local: bool,
     /// Sentences about numbers that defeat each other.
     pub contradictions: Vec<String>,
     /// Whether its holder stops working when the lock reports a loss.
@@ -150,6 +153,7 @@ impl JobAnswer {
             releases_blindly: is_set_to(&row.lock, "owner-check", false),
             warnings: warnings(&row.lock),
             keeps_data_with_lock: row.keeps_data_with_lock(),
+            is_local: is_local(&row.lock),
             contradictions: [contradictions(&row.job, job.what_if.catalogue, &row.lock), unsimulated(row)]
                 .concat(),
             stops_when_told: row.lock.features().loss_notice,

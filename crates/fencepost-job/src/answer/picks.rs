@@ -31,6 +31,8 @@ pub struct Pick {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Rule {
+    /// A local lock meets fewer faults than the others, and cannot replace them.
+    AcrossMachines,
     NoEndlessOutage,
     /// The lock keeps its promises, and does not stall without a fault.
     NoFlaw,
@@ -45,6 +47,7 @@ pub enum Rule {
 }
 
 pub(super) const FOR_DOUBLE_WORK: &[Rule] = &[
+    Rule::AcrossMachines,
     Rule::NoEndlessOutage,
     Rule::NoFlaw,
     Rule::NoChange,
@@ -55,7 +58,7 @@ pub(super) const FOR_DOUBLE_WORK: &[Rule] = &[
 ];
 
 pub(super) const FOR_CORRECT_DATA: &[Rule] =
-    &[Rule::NoEndlessOutage, Rule::NoFlaw, Rule::PreferredFix, Rule::NoChange];
+    &[Rule::AcrossMachines, Rule::NoEndlessOutage, Rule::NoFlaw, Rule::PreferredFix, Rule::NoChange];
 
 impl Pick {
     /// Applies the rules in turn to the rows that are `fit`.
@@ -79,6 +82,7 @@ impl Rule {
     fn measure(self, answer: &JobAnswer, row: &RowAnswer, lock: &GridLock) -> u64 {
         let facts = || answer.facts_of(row);
         match self {
+            Rule::AcrossMachines => row.is_local.into(),
             Rule::NoEndlessOutage => row.has_endless_outage().into(),
             Rule::NoFlaw => (stalls_by_itself(lock) || row.has_bug() || breaks_a_promise(lock)).into(),
             Rule::PreferredFix => match row.guarded_by {

@@ -4,6 +4,7 @@ use super::AdviceResult;
 use super::losses::HazardFrequency;
 use crate::margins::headroom::MeasuredTolerance;
 use crate::missing::{has_replicas, is_set_to, span_of};
+use crate::rows::is_local;
 use crate::scenarios::baseline::BaselineFigures;
 use fencepost_model::{Gate, Hazard, Span, UnusedValue, UseCase};
 use fencepost_scenario::keys::QUANTILES;
@@ -99,7 +100,7 @@ impl Finder<'_> {
             "the file says that the store has no replicas"
         } else if !has("persistence") && (has("members") || machines.len() > 1) {
             "a majority has each change before it counts"
-        } else if machines.iter().all(|machine| machine.role == "kernel") {
+        } else if machines.is_empty() || is_local(variant) {
             "the lock has no server"
         } else {
             let other = if lock == "redis" { "write `lock = \"redis-failover\"`, or " } else { "" };

@@ -75,6 +75,12 @@ pub(super) fn data(job: &JobAnswer) -> Option<String> {
     job.kind.has_data().then_some(sentence)
 }
 
+/// `None` if every lock works across machines.
+pub(super) fn one_machine(job: &JobAnswer) -> Option<String> {
+    let local = Vec::from_iter(job.named().filter(|row| row.is_local).map(|row| &row.name));
+    (!local.is_empty()).then(|| format!("With {}, all clients have to run on one machine.", list(local)))
+}
+
 /// The warnings of each named preset.
 pub(super) fn warnings(job: &JobAnswer) -> Vec<(String, String)> {
     job.named().flat_map(|row| super::limits::labelled(&row.name, row.warnings.clone())).collect()

@@ -132,9 +132,10 @@ impl<'a> ShortAnswer<'a> {
         all
     }
 
-    /// Sentences about the job and its data.
+    /// Sentences about the job, its data and its machines.
     fn about_job(&self) -> Vec<String> {
-        self.job.iter().flat_map(|job| [Some(assumed::job(job)), assumed::data(job)]).flatten().collect()
+        let sentences = |job| [Some(assumed::job(job)), assumed::data(job), assumed::one_machine(job)];
+        self.job.into_iter().flat_map(sentences).flatten().collect()
     }
 
     /// Whether the answer goes on to say what to change. A guard only says whether the margins hold.

@@ -6,6 +6,9 @@ use crate::formatting::{distinct, either, list};
 use fencepost_explore::grid::GridTable;
 use fencepost_job::{Choice, Fix, JobAnswer, JobKind, Pick, Picks, RowAnswer, Rule, is_for_production};
 
+/// The most locks that a headline names for one need.
+const MOST_IN_HEADLINE: usize = 4;
+
 impl Verdict {
     pub(super) fn of_picks(table: &GridTable, job: &JobAnswer, picks: &Picks) -> Verdict {
         let rows = |pick: &Pick| Vec::from_iter(pick.rows.iter().map(|index| &job.rows[*index]));
@@ -44,17 +47,20 @@ impl Verdict {
     }
 }
 
-/// For example `quorum or raft with fencing`.
+/// For example `quorum or raft with fencing`. The locks of a large tie are only counted; the reason names them.
 fn with_fixes(rows: &[&RowAnswer]) -> String {
+    let all_fixes = distinct(rows.iter().map(|row| &row.fixes));
+    let nouns = |fixes: &Vec<Fix>| list(fixes.iter().map(|fix| noun(*fix)));
+    if rows.len() > MOST_IN_HEADLINE {
+        let fixes = Vec::from_iter(all_fixes.into_iter().filter(|it| !it.is_empty()).map(nouns));
+        let with = if fixes.is_empty() { String::new() } else { format!(" with {}", either(fixes)) };
+        return format!("one of {} locks{with}", rows.len());
+    }
     let group = |fixes: &Vec<Fix>| {
         let locks = either(rows.iter().filter(|row| row.fixes == *fixes).map(|row| row.lock_name()));
-        if fixes.is_empty() {
-            locks
-        } else {
-            format!("{locks} with {}", list(fixes.iter().map(|fix| noun(*fix))))
-        }
+        if fixes.is_empty() { locks } else { format!("{locks} with {}", nouns(fixes)) }
     };
-    either(distinct(rows.iter().map(|row| &row.fixes)).into_iter().map(group))
+    either(all_fixes.into_iter().map(group))
 }
 
 fn noun(fix: Fix) -> &'static str {
@@ -82,6 +88,7 @@ fn reasons(job: &JobAnswer, pick: &Pick, all_have: &str) -> String {
 /// That which a row has if it wins by this rule.
 pub(super) fn virtue(rule: Rule, kind: JobKind) -> &'static str {
     match rule {
+        Rule::AcrossMachines => "works across machines",
         Rule::NoEndlessOutage => "has no endless outage",
         Rule::NoFlaw => "has no bug or stall",
         Rule::PreferredFix if kind.facts().fixes.contains(&Fix::VersionCheck) => "needs no version check",
