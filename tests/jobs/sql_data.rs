@@ -42,6 +42,25 @@ fn a_restore_or_an_empty_disk_damages_the_data_in_the_same_database() {
     assert_eq!(effects(&with(checked, "data", "elsewhere")), [OperationEffect::NoHarm; 2]);
 }
 
+/// A holder that gave its write up too early would release the lock while that write is on its way.
+#[test]
+fn a_pause_before_a_write_does_not_use_up_its_time_out_wherever_the_data_is() {
+    for lock in ["postgres-advisory", "sql-lease"] {
+        for data in ["elsewhere", "here"] {
+            let project = TempProject::new();
+            project.write(
+                "s.toml",
+                format!(
+                    "format = 7\ntitle = 't'\nseeds = 200\nlength = '2s'\nlock = '{lock}'\nsettings.data = '{data}'\n\
+                     workload.obeys-deadline = false\nexpect.sometimes = ['fired:pause']\n[[fault]]\n\
+                     at-point = {{ kind = 'send', message = 'write' }}\npause = {{ who = 'holder', hold = '2s' }}"
+                ),
+            );
+            project.run("run s.toml").expect(0, &["nothing broke in 200 runs"]);
+        }
+    }
+}
+
 #[test]
 fn a_client_that_is_sent_to_the_standby_gets_a_lock_of_its_own() {
     let two_holders = |server: &str| {

@@ -125,7 +125,10 @@ impl SqlDriver {
             return Reply::Refused;
         }
         let request = Request { client: on.client.get(), ..request };
-        let reply: Reply<Response> = on.stream.request(label, request, until).await;
+        let reply: Reply<Response> = match request.access {
+            Some(_) => on.stream.request_data(label, request, until).await,
+            None => on.stream.request(label, request, until).await,
+        };
         match reply {
             Reply::Done((answer, Some(client))) => {
                 on.client.set(Some(client));

@@ -64,11 +64,7 @@ impl SimEnv {
             None if self.with(|state| state.plan.workload.datagrams) => (Transport::Datagram, server),
             None => (Transport::Pool, server),
         };
-        let mut request = Request::new(self, transport, server, label, Body::of(body), deadline);
-        if let Progress::Unsent(unsent) = &mut request.progress {
-            unsent.timeout = Some(deadline.since(self.mono()));
-        }
-        request
+        Request::new(self, transport, server, label, Body::of(body), deadline).timed_from_sending()
     }
 }
 
@@ -89,6 +85,18 @@ impl DedicatedConnection {
             Body::of(body),
             deadline,
         )
+    }
+
+    /// Like [`request`](Self::request), for the protected data. Its time begins when it is sent, as for the resource.
+    #[doc(hidden)]
+    pub fn request_data<Q: Clone + 'static, A: 'static>(
+        &self,
+        label: MessageLabel,
+        body: Q,
+        deadline: Mono,
+    ) -> impl Future<Output = Reply<A>> + 'static {
+        let transport = Transport::Dedicated(self.id.clone());
+        Request::new(&self.env, transport, self.server, label, Body::of(body), deadline).timed_from_sending()
     }
 }
 
@@ -138,6 +146,14 @@ impl<A> Request<A> {
     ) -> Request<A> {
         let unsent = Unsent { transport, server, label, body, deadline, timeout: None, is_at_point: false };
         Request { env: env.clone(), progress: Progress::Unsent(unsent), answer: PhantomData }
+    }
+
+    /// Keeps the time that is left until the deadline now, however late the request is sent.
+    fn timed_from_sending(mut self) -> Request<A> {
+        if let Progress::Unsent(unsent) = &mut self.progress {
+            unsent.timeout = Some(unsent.deadline.since(self.env.mono()));
+        }
+        self
     }
 }
 
