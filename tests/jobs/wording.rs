@@ -2,7 +2,7 @@
 
 use crate::support::{CATALOGUE, ROOT, TempProject};
 use fencepost::ScenarioIndex;
-use fencepost_job::JobAnswer;
+use fencepost_job::{JobAnswer, Tolerated};
 use fencepost_report::page::{DataSheets, LoadedRun, short_answer};
 use fencepost_sweep::store::StoredSweep;
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
@@ -79,6 +79,18 @@ fn two_locks_get_their_differences_and_a_choice_for_each_need() {
             "What should you know about the library?",
         ],
     );
+}
+
+#[test]
+fn a_lock_that_promises_nothing_is_not_said_to_exclude_nobody() {
+    let text = edited("two-locks", |answer| {
+        for found in answer.rows.iter_mut().flat_map(|row| &mut row.two_holders) {
+            if let Tolerated::Margin(margin) = &mut found.tolerated {
+                margin.exceeded.clear();
+            }
+        }
+    });
+    assert_says(&text, &["redisson-rlock: a holder loses the lock without noticing"]);
 }
 
 #[test]

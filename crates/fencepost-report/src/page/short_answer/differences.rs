@@ -157,7 +157,9 @@ fn cause(margin: &StoredMargin) -> &'static str {
     use Assumption::*;
     let is_pause = margin.fault.as_deref() == Some(FaultKind::Pause.word());
     match margin.exceeded.first() {
-        None => "it does not exclude a second holder",
+        None if margin.fault.is_none() => "it does not exclude a second holder",
+        // A library whose holders never stop makes no promise, and so has no assumption to exceed.
+        None => "a holder loses the lock without noticing",
         Some(DurableNodes) => "a restart forgets the lock",
         Some(SynchronousReplication) => "a replica takes over without the lock",
         Some(NoWallStep) => "expiry follows a wall clock",
