@@ -3,19 +3,34 @@
 //! A test checks that they still have the same sections and rows as the current code. It ignores the numbers.
 
 use crate::navigation::add_navigation;
+use crate::outcome::TaskOutcome;
 use crate::process::{self, release_program};
 use crate::shipped::listed;
+use crate::tools::Tools;
 use std::fs;
 use std::io;
 use std::path::Path;
 use std::process::Command;
 
-/// The saved output of `fencepost detection --format json`, which takes minutes to create.
+/// The saved output of [`DETECT`]. The benchmark `verify` reads it too.
 pub const DETECTION: &str = "reports/gallery/detection.jsonl";
+const DETECT: &str = "detection --starts 1 --for 2s --runs 2000 --twin-runs 20 --format json";
+
+/// The servers of the real systems, and the languages of their clients.
+const NEEDED: [&str; 8] =
+    ["consul", "etcd", "kube-apiserver", "postgres", "redis-server", "zookeeper", "go", "python3"];
+
+pub fn run(root: &Path) -> TaskOutcome {
+    match Tools::find_or_install(NEEDED.iter()).problem(&NEEDED) {
+        Some(problem) => TaskOutcome::NotRun(problem),
+        None => write_pages(root).into(),
+    }
+}
 
 /// Writes the answers of `compare` for the four locks and for all libraries to `reports/gallery`. The first also gets a
-/// summary and a decision record. The last page has real systems beside their models, and needs their servers.
-pub fn run(root: &Path) -> io::Result<()> {
+/// summary, a decision record and the search for planted bugs.
+/// The last page has real systems beside their models.
+fn write_pages(root: &Path) -> io::Result<()> {
     // The pages name this folder in their commands, so its path is relative.
     let folder = Path::new("target/gallery");
     if root.join(folder).exists() {
@@ -27,6 +42,8 @@ pub fn run(root: &Path) -> io::Result<()> {
         command.args(args).current_dir(root);
         process::run(command)
     };
+    let detection = process::output_of(Command::new(&program).args(DETECT.split(' ')).current_dir(root))?;
+    fs::write(root.join(DETECTION), detection + "\n")?;
     let four = folder.join("four-locks").display().to_string();
     fencepost(&["compare", "--seeds", "20", "--out", &four])?;
     fencepost(&["report", &four, "--out", "reports/gallery/index.html", "--detection", DETECTION])?;

@@ -164,7 +164,7 @@ fn main() -> ExitCode {
         }
         Task::Libraries { args } => libraries::run(&root, &args),
         Task::Packages(options) => packages::run(&root, &options).into(),
-        Task::Gallery => gallery::run(&root).into(),
+        Task::Gallery => gallery::run(&root),
         Task::Bench { only } => bench::run(&root, only),
         Task::Slurm { runs, binary } => slurm::run(&root, runs, binary),
         Task::Conformance(options) => conformance::run(&root, &options),

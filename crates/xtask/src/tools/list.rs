@@ -38,6 +38,7 @@ pub const TOOLS: &[Tool] = &[
     tool("redis-server", "redis-server --version", "redis-server", Debian),
     tool("promtool", "promtool --version", "prometheus", Debian),
     tool("etcd", "etcd --version", "etcd-server", Debian),
+    tool("consul", "consul version", "", Conda("consul")),
     tool("kube-apiserver", "kube-apiserver --version", "", Conda("kubernetes-server=1.34")),
     // Debian installs ZooKeeper, PostgreSQL and MariaDB outside a user's `PATH`.
     tool("zookeeper", "test -f /usr/share/java/zookeeper.jar && command -v java", "zookeeper", Impossible),
