@@ -88,7 +88,6 @@ fn margin_tells_every_pattern_along_an_axis() {
     for (arguments, shape) in [
         ("margins/redis --axis pause.hold --to 40ms --property exclusive-belief", "safe"),
         ("margins/redis --axis pause.hold --from 1s --property exclusive-belief", "broken"),
-        ("margins/redis --axis partition.hold --to 5ms --property exclusive-belief", "safe"),
         ("margins/redis --axis ttl --property exclusive-effect", "not-monotone"),
     ] {
         assert_eq!(
@@ -97,4 +96,6 @@ fn margin_tells_every_pattern_along_an_axis() {
             "{arguments}"
         );
     }
+    let alias = event(&project, "margin margins/redis --axis partition.hold --to 5ms", "margin");
+    assert_eq!(alias["axis"], "cut.hold");
 }
