@@ -178,7 +178,8 @@ impl Rules {
             is_store_hidden: false,
             needs,
             features,
-            call_time: (plan.network.latency.max() + plan.disk.sync.max()).saturating_mul(MESSAGES_PER_CALL),
+            call_time: (plan.network.longest_latency() + plan.disk.sync.max())
+                .saturating_mul(MESSAGES_PER_CALL),
             obeys_deadline: plan.workload.obeys_deadline,
             has_readers: plan.workload.has_readers(),
             checks_versions: gates
@@ -334,6 +335,7 @@ mod tests {
             clients: vec![],
             network: NetworkPlan {
                 latency: Distribution::constant(Span::ZERO),
+                links: Vec::new(),
                 retransmit: Span::ZERO,
                 give_up: Span::ZERO,
             },

@@ -108,8 +108,10 @@ impl Axis {
                 let alone = machines(plan, |role| role == "client").take(2).chain(server_machines(plan));
                 let all =
                     alone.map(named).chain([Target::Clients, servers]).filter(|it| !it.members().is_empty());
-                all.flat_map(|who| [1, -1].map(|ppm| Fault::Drift { who: who.clone(), ppm, hold: None }))
-                    .collect()
+                all.flat_map(|who| {
+                    [1, -1].map(|ppm| Fault::Drift { who: who.clone(), ppm, hold: None, opposed: false })
+                })
+                .collect()
             }
             _ if servers.members().is_empty() => Vec::new(),
             Axis::CutHold => {
@@ -215,7 +217,7 @@ fn is_delivery(what: &FaultPlaceKind) -> bool {
 
 /// A clock drift that lasts until all faults end.
 pub(crate) fn drift(who: &str, ppm: i32) -> Fault {
-    Fault::Drift { who: Target::Named(who.to_owned()), ppm, hold: None }
+    Fault::Drift { who: Target::Named(who.to_owned()), ppm, hold: None, opposed: false }
 }
 
 /// Given a fault that loses one message, plans the loss of `count` consecutive messages of that kind,

@@ -92,7 +92,7 @@ pub use lock_kind::LockKind;
 pub use log_change::LogChange;
 pub use mode::{Gate, Mode};
 pub use plan::{
-    Budget, CaseId, ClientPlan, DiskPlan, MachinePlan, NetworkPlan, PLAN_FORMAT, Plan, VariantPlan,
+    Budget, CaseId, ClientPlan, DiskPlan, Link, MachinePlan, NetworkPlan, PLAN_FORMAT, Plan, VariantPlan,
     WorkloadPlan,
 };
 pub use preset::{MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, VERSION};

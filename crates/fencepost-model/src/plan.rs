@@ -11,8 +11,8 @@ use std::fmt;
 /// The version of the serialised form of [`Plan`]. Format 1 has no groups of targets, shapes or `flap`, and only a
 /// new client asks for the lock after its faults. Up to format 2, disks and TCP are kinder to programs, and no fault
 /// waits for an election. Up to format 3, TCP does not retransmit as Linux does. Up to format 4, idle periods
-/// postpone fewer timers.
-pub const PLAN_FORMAT: u32 = 5;
+/// postpone fewer timers. Up to format 5, no plan has `links`, `first-work-ends` or an opposed drift.
+pub const PLAN_FORMAT: u32 = 6;
 
 /// The name of a run: `scenario/variant@seed`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -104,12 +104,29 @@ pub struct DiskPlan {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct NetworkPlan {
-    /// The one-way latency of a message.
+    /// The one-way latency of a message, unless `links` has another.
     pub latency: Distribution,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub links: Vec<Link>,
     /// The time until a stream first retransmits a message. Further attempts come after 2, 4, 8 … times as long.
     pub retransmit: Span,
     /// The time after which a stream stops retransmitting and its connection breaks.
     pub give_up: Span,
+}
+
+/// The way from one machine to another, with a latency of its own. The way back is another link.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct Link {
+    pub from: String,
+    pub to: String,
+    pub latency: Span,
+}
+
+impl NetworkPlan {
+    /// The longest time that a message takes without a fault.
+    pub fn longest_latency(&self) -> Span {
+        self.links.iter().map(|link| link.latency).fold(self.latency.max(), Span::max)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
@@ -157,6 +174,9 @@ pub struct WorkloadPlan {
     /// The time before which the last client does not ask for a lock; `None` if it begins with the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_arrives: Option<Span>,
+    /// The time before which no work ends, so that the other clients wait as if behind a long queue.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_work_ends: Option<Span>,
 }
 
 /// The defaults of `[workload]` in scenario files. The workload's name is left empty.
@@ -182,6 +202,7 @@ impl Default for WorkloadPlan {
             extend_every: None,
             skips_idle: false,
             last_arrives: None,
+            first_work_ends: None,
         }
     }
 }

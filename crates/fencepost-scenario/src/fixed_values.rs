@@ -16,7 +16,7 @@ pub(crate) fn check(
     workload: &WorkloadPlan,
     errors: &mut Diagnostics,
 ) {
-    let latency = network.latency.max();
+    let latency = network.longest_latency();
     for variant in variants {
         let workload = &variant.workload(workload);
         let limits = Limits::of(variant, &variant.settings, workload);

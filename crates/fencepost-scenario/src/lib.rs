@@ -112,7 +112,7 @@ use fencepost_model::{Descriptor, LockKind, Preset, Settings, UnusedSettings, Un
 use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
-pub const SCENARIO_FORMAT: u32 = 7;
+pub const SCENARIO_FORMAT: u32 = 8;
 /// The oldest format of a scenario file that requires every property.
 #[doc(hidden)]
 pub const STRICT_FORMAT: u32 = 3;

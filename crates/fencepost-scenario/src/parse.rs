@@ -26,7 +26,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
     let clients = Clients::read(top.section("clients", found), found);
-    let network = world::network(top.section("network", found), found);
+    let targets = Targets::new(clients.clone(), &variants, vocabulary);
+    let network = world::network(top.section("network", found), &targets, found);
     let disk = world::disk(top.section("disk", found), found);
     let (drift, skew) = world::clock(top.section("clock", found), found);
     let workload = workload::workload(top.section("workload", found), vocabulary, found);
@@ -34,7 +35,6 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     workload::check_transport(&top, &variants.valid, workload.datagrams, found);
     let budget = world::budget(top.section("budget", found), found);
     let search = world::search(top.section("search", found), found);
-    let targets = Targets::new(clients.clone(), &variants, vocabulary);
     let faults = faults::faults(&top, header.length, &targets, workload.datagrams, found);
     let of_file = (header.length, &faults[..]);
     let own_times = faults::of_variants(&top, &variants.valid, of_file, &targets, workload.datagrams, found);

@@ -95,6 +95,17 @@ impl Targets {
         all.or(any.map(|one| TargetSpec::Any(Box::new(one)))).or(Share::of(word).map(TargetSpec::Share))
     }
 
+    /// Reads the name of one machine, which no role or group can stand for.
+    pub(crate) fn machine(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<String> {
+        if client_and_owner(word.text).is_some() {
+            return self.client(word, errors);
+        }
+        let mut valid = vec!["c1", "resource"];
+        valid.extend(self.provider.then_some("provider"));
+        valid.extend(self.machines.iter().map(String::as_str));
+        word.among(&valid, "unknown-machine", "name one machine, such as", errors).map(str::to_owned)
+    }
+
     /// Reads a fault target that must be a contender for the lock: `client`, `c1` or `c1.1`.
     pub(crate) fn contender(&self, word: &Word<'_>, errors: &mut Diagnostics) -> Option<TargetSpec> {
         if word.text == "client" {

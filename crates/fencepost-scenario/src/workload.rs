@@ -78,6 +78,7 @@ fn with_overrides(
     workload.extend_every = section.span("extend-every", errors).or(workload.extend_every);
     set(&mut workload.ask_status, section.rate("ask-status", errors));
     workload.last_arrives = section.span("last-arrives", errors).or(workload.last_arrives);
+    workload.first_work_ends = section.span("first-work-ends", errors).or(workload.first_work_ends);
     set(&mut workload.skips_idle, section.flag("skip-idle", errors));
     workload
 }

@@ -1,14 +1,20 @@
 //! Reads the top-level keys and the sections for network, disks, clocks and budget.
 
-use crate::section::Section;
-use crate::{Diagnostics, SearchSettings};
-use fencepost_model::{Budget, DiskPlan, Distribution, NetworkPlan, Span};
+use crate::section::{Section, wrong_type};
+use crate::target::Targets;
+use crate::{Diagnostics, SearchSettings, keys};
+use fencepost_model::{Budget, DiskPlan, Distribution, Link, NetworkPlan, Span};
 use std::ops::Range;
 
-pub(crate) fn network(section: Option<Section<'_>>, errors: &mut Diagnostics) -> NetworkPlan {
+pub(crate) fn network(
+    section: Option<Section<'_>>,
+    targets: &Targets,
+    errors: &mut Diagnostics,
+) -> NetworkPlan {
     let millis = Span::from_millis;
     let mut network = NetworkPlan {
         latency: Distribution::with_mean(millis(1), millis(2), millis(20)),
+        links: Vec::new(),
         retransmit: millis(200),
         give_up: Span::from_secs(15 * 60),
     };
@@ -16,7 +22,30 @@ pub(crate) fn network(section: Option<Section<'_>>, errors: &mut Diagnostics) ->
     set(&mut network.latency, section.distribution("latency", errors));
     set(&mut network.retransmit, section.span("retransmit", errors));
     set(&mut network.give_up, section.span("give-up", errors));
+    set(&mut network.links, links(&section, targets, errors));
     network
+}
+
+fn links(network: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Vec<Link>> {
+    let value = network.get("links")?;
+    let Some(items) = value.get_ref().as_array() else {
+        return wrong_type(
+            "links",
+            "a list of tables",
+            "`[[network.links]]` with two brackets",
+            value,
+            errors,
+        );
+    };
+    let link = |item| {
+        let section = Section::of(&keys::LINK, item, errors)?;
+        let [from, to] =
+            ["from", "to"].map(|key| targets.machine(&section.required_word(key, errors)?, errors));
+        section.require("latency", errors)?;
+        let latency = section.span("latency", errors)?;
+        Some(Link { from: from?, to: to?, latency })
+    };
+    Some(items.iter().filter_map(link).collect())
 }
 
 pub(crate) fn disk(section: Option<Section<'_>>, errors: &mut Diagnostics) -> DiskPlan {

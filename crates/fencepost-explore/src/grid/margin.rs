@@ -23,7 +23,9 @@ pub(super) fn stored_margin(
         margin.safe = limit.safe.filter(|safe| *safe > noise || Some(*safe) > limit.breaks);
         margin.breaks = limit.breaks;
         margin.survived = Some(limit.survived);
-        margin.approximate = limit.is_approximate && margin.safe.is_some();
+        if limit.is_approximate && margin.safe.is_some() {
+            margin = margin.without_safe_size();
+        }
     }
     let others = found.plan.faults.iter().map(|fault| &fault.what).filter(|it| Some(it.kind()) != kind);
     margin.beside =

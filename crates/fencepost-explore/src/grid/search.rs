@@ -185,6 +185,7 @@ fn trimmed(target: &SearchTarget<'_>, found: &FoundViolation) -> FoundViolation 
     for client in found.plan.clients.iter().rev().take(MAX_REMOVALS) {
         attempt(&|plan| remove_clients(plan, std::slice::from_ref(&client.name)));
     }
+    attempt(&|plan| plan.network.links = target.plan(0).network.links);
     attempt(&|plan| plan.disk = target.plan(0).disk);
     shortest
 }

@@ -41,6 +41,7 @@ pub enum ThresholdPattern {
     /// There is no single threshold: each pair of values encloses one change of the verdict.
     NotMonotone(Vec<(u64, u64)>),
     /// No value is known to be safe: a run could not judge the property, none had a waiting rival, or the search was stopped.
+    /// Or runs were still moving the threshold when the search ended.
     Unclear,
 }
 
@@ -58,6 +59,8 @@ struct Change {
     safe: u64,
     breaks: u64,
     run: FailingRun,
+    /// Whether runs were still moving it when the search ended.
+    is_moving: bool,
 }
 
 impl<'r, 'a> Scale<'r, 'a> {
@@ -110,6 +113,9 @@ impl<'r, 'a> Scale<'r, 'a> {
         if self.axis.setting().is_none()
             && let Some(first) = self.change_of_size(from, to, property)?
         {
+            if first.is_moving {
+                return Ok((ThresholdPattern::Unclear, Some(first.run)));
+            }
             // The search vouches for no size. Passing runs at larger sizes cannot outweigh that.
             if first.safe == first.breaks {
                 return Ok((ThresholdPattern::Broken, Some(first.run)));
@@ -158,7 +164,12 @@ impl<'r, 'a> Scale<'r, 'a> {
                 .map_or(0, |kind| noise(&self.target.plan(0), kind));
             let is_luck = |safe: u64| safe < breaks && safe <= noise;
             let safe = limit.safe.map_or(breaks, |safe| if is_luck(safe) { least } else { safe });
-            Change { safe, breaks, run: limit.run }
+            Change {
+                safe,
+                breaks,
+                run: limit.run,
+                is_moving: limit.is_approximate && safe != breaks && !is_luck(safe),
+            }
         }))
     }
 
@@ -180,6 +191,6 @@ impl<'r, 'a> Scale<'r, 'a> {
                 None => safe = middle,
             }
         }
-        Ok(Some(Change { safe, breaks, run }))
+        Ok(Some(Change { safe, breaks, run, is_moving: false }))
     }
 }

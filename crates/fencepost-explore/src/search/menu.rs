@@ -102,7 +102,7 @@ impl Menu {
         let baseline = target.fault_free_plan(0);
         // Make faults clearly outlast the lease or renewal interval, because clock errors and message delays
         // could hide a small excess.
-        let beyond = |span: Span| span + Span(span.0 / 8) + Span(baseline.network.latency.max().0 * 2);
+        let beyond = |span: Span| span + Span(span.0 / 8) + Span(baseline.network.longest_latency().0 * 2);
         Menu {
             kinds: asked.map(|(deviation, ..)| *deviation).collect(),
             past_renewal: beyond(target.renewal()),
@@ -160,7 +160,7 @@ impl Menu {
         let first = if is_server { PointKind::Deliver } else { PointKind::ClockRead };
         if place.is_first && kind == first {
             for ppm in [DRIFT_PPM, -DRIFT_PPM] {
-                add(Deviation::Drift, Fault::Drift { who: who(), ppm, hold: None });
+                add(Deviation::Drift, Fault::Drift { who: who(), ppm, hold: None, opposed: false });
             }
         }
         // Step a clock only where it is about to be read: at a client's clock read, or when a server receives

@@ -10,8 +10,8 @@ use std::sync::Arc;
 use std::{fs, io};
 
 /// Formats 1 and 2 have `what` instead of `search`. Format 1 also lacks `first-crash` and `unclear`.
-/// Up to format 3, the plans have format 1. From format 6 on, they can have format 4, and from 7 on, format 5.
-const FORMAT: u32 = 7;
+/// Up to format 3, the plans have format 1. From format 6 on, their format is at most two below that of the file.
+const FORMAT: u32 = 8;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -245,15 +245,18 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
     };
     let (latency, work) = (&plan.network.latency, &plan.workload);
     let (usual, share) = (&drawn.workload, |millionths: u32| Value::from(format!("{millionths}ppm")));
+    let links = Value::try_from(&plan.network.links).expect("a link has only names and a time");
     let locks = if work.takes > 1 { "takes" } else { "locks" };
     for (table, key, value) in [
         ("network", "latency", (*latency != drawn.network.latency).then(|| range(latency))),
+        ("network", "links", (plan.network.links != drawn.network.links).then_some(links)),
         ("disk", "sync", (plan.disk != drawn.disk).then(|| range(&plan.disk.sync))),
         ("workload", "use", (work.name != usual.name).then(|| work.name.clone().into())),
         ("workload", "ordered", (work.ordered != usual.ordered).then(|| work.ordered.into())),
         ("workload", "readers", (work.readers != usual.readers).then(|| share(work.readers))),
         ("workload", "ask-status", (work.ask_status != usual.ask_status).then(|| share(work.ask_status))),
         ("workload", "last-arrives", work.last_arrives.map(|it| it.to_string().into())),
+        ("workload", "first-work-ends", work.first_work_ends.map(|it| it.to_string().into())),
         ("workload", "skip-idle", (work.skips_idle != usual.skips_idle).then(|| work.skips_idle.into())),
         ("workload", "transport", (work.datagrams && !usual.datagrams).then(|| "datagram".into())),
         (

@@ -138,7 +138,7 @@ impl Course {
 
 /// The longest time for the messages of one call.
 pub(super) fn exchange(plan: &Plan) -> Span {
-    plan.network.latency.max().saturating_mul(6) + JUST
+    plan.network.longest_latency().saturating_mul(6) + JUST
 }
 
 /// The kinds of all events in a run.

@@ -145,6 +145,10 @@ impl Faults {
         all.find(|known| known.is_like(fault)).map(|known| known.range(sizes))
     }
 
+    pub fn has_fixed(&self) -> bool {
+        !self.fixed.is_empty() || self.axis == Some(Axis::ReplicationLag)
+    }
+
     pub fn can_move(&self, wanted: Origin) -> bool {
         self.groups.iter().any(|group| origin(&group[0].largest) == wanted)
     }

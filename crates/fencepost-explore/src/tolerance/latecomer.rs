@@ -4,16 +4,16 @@
 use super::faults::duration;
 use super::starts::{Turn, hits_client};
 use fencepost_check::measure::{Overrun, Overruns};
-use fencepost_model::{Access, Instant, Plan, Span};
-use fencepost_sim::RunResult;
+use fencepost_model::{Access, Event, EventKind, Instant, Plan, PointKind, ProcessRole, Span, TenureEvent};
+use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
 use fencepost_sweep::Harm;
 
 const JUST: Span = Span::from_micros(1);
 
 #[derive(Clone, Copy, Hash)]
 pub(super) struct Latecomer {
-    /// The time at which the holder got the lock in the recorded run.
-    granted: Span,
+    /// The earliest arrival at which its first request finds the holder's lease on a server, in the recorded run.
+    finds_lease: Span,
     /// The time of the holder's last write in the recorded run.
     last_write: Span,
     /// The time from its arrival until it has got the free lock.
@@ -36,8 +36,19 @@ impl Latecomer {
         let last_write = last_write.map_or(holder.released, |(at, _)| at);
         let has_read = accesses(rival).next().map_or(rival.granted, |(at, _)| at);
         let needs = |until: Instant| until.since(Instant::START + arrived) + JUST;
+        let is_grant = |event: &&Event| matches!(event.kind, EventKind::Tenure(TenureEvent::Granted { tenure, .. }) if tenure == holder.tenure);
+        let granted = run.history.iter().find(is_grant).map_or(holder.granted, |event| event.at);
+        let is_request = |place: &&FaultPlace| match &place.what {
+            FaultPlaceKind::Point { kind: PointKind::Deliver, process, owner, .. } => {
+                *owner == Some(rival.owner)
+                    && run.roster.processes[process.index()].role == ProcessRole::Server
+            }
+            _ => false,
+        };
+        let reaches_server =
+            run.places.iter().find(is_request).map_or(Span::ZERO, |it| it.at.since(Instant::START + arrived));
         Some(Latecomer {
-            granted: holder.granted.since(Instant::START),
+            finds_lease: granted.since(Instant::START).saturating_sub(reaches_server) + JUST,
             last_write: last_write.since(Instant::START),
             gets_lock: needs(rival.granted),
             reads: needs(has_read),
@@ -60,7 +71,7 @@ impl Latecomer {
             Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
         };
         let just_in_time = all.into_iter().filter_map(arrival);
-        let at_grant = just_in_time.clone().map(|(harm, _)| (harm, self.granted.max(JUST)));
+        let at_grant = just_in_time.clone().map(|(harm, _)| (harm, self.finds_lease));
         just_in_time.chain(at_grant).collect()
     }
 }

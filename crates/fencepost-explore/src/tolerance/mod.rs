@@ -13,9 +13,10 @@
 //! | --- | --- |
 //! | `faults.rs` | the faults that the search may use, and their ranges |
 //! | `stage.rs` | the clients and the length of a run |
+//! | `layout.rs` | the links that are slow, while all others are fast |
 //! | `tenures.rs` | the runs without these faults, and the tenures in them that are struck |
 //! | `latecomer.rs` | a rival that first asks at the worst moment |
-//! | `old_session.rs` | a holder that comes back just before its session is renewed |
+//! | `old_session.rs` | a holder whose work ends just before its session is renewed |
 //! | `starts.rs`, `ends.rs` | the moments at which a fault begins, and ends |
 //! | `candidate.rs`, `trial.rs`, `runner.rs` | one run with faults, what it shows, and the memory of all runs |
 //! | `twin.rs` | the runs that a fenced lock shares with its plain twin |
@@ -25,6 +26,7 @@ mod candidate;
 mod ends;
 mod faults;
 mod latecomer;
+mod layout;
 mod narrow;
 mod old_session;
 mod refute;

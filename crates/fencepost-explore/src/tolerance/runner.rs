@@ -335,10 +335,12 @@ impl<'a> Runner<'a> {
     }
 
     /// A run without any grant does not count. On the slowest network, a lock with short time-outs may not work at all.
+    /// For the same reason, a run with slowed links does not count.
     fn note_outage(&mut self, plan: &Arc<Plan>, run: &RunResult) {
         let outage = run.judgement.longest_outage;
         let has_grant = run.measures.as_ref().is_some_and(|it| !it.grants.is_empty());
-        if has_grant && self.longest_outage.as_ref().is_none_or(|(known, _)| *known < outage) {
+        let counts = has_grant && !self.stage.has_slowed_links(plan);
+        if counts && self.longest_outage.as_ref().is_none_or(|(known, _)| *known < outage) {
             self.longest_outage = Some((outage, plan.clone()));
         }
     }

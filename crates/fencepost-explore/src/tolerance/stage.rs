@@ -2,8 +2,9 @@
 
 use super::ends::exchange;
 use super::faults::{duration, is_crash};
+use super::layout::Layout;
 use crate::search::{SearchTarget, names_any_client};
-use fencepost_model::{Distribution, Fault, Placement, Plan, PlannedFault, Span};
+use fencepost_model::{Distribution, Fault, Link, Placement, Plan, PlannedFault, Span};
 use std::collections::BTreeSet;
 
 /// The number of owners in a crowd, beside those that a fault names or the lock admits at once.
@@ -36,6 +37,8 @@ pub(super) enum Speed {
     /// Slow ones are as frequent as fast ones.
     Uneven,
     Drawn,
+    /// Some links are slowest. The others and the disks are fastest.
+    ByLink(Layout),
 }
 
 pub(super) struct Stage {
@@ -138,10 +141,16 @@ impl Stage {
         plan
     }
 
-    /// Whether all messages are at the end of a long tail. Such a network is a fault of its own, which a lock may wait out.
+    /// Whether all messages are at the end of a long tail, or those of some links always come last. Such a network is a
+    /// fault of its own, which a lock may wait out.
     pub fn is_at_tail(&self, plan: &Plan) -> bool {
         let written = &self.written.network.latency;
-        plan.network.latency == Speed::Slowest.of(written) && *written != Speed::Uneven.of(written)
+        let is_slowest = plan.network.latency == Speed::Slowest.of(written);
+        is_slowest && *written != Speed::Uneven.of(written) || self.has_slowed_links(plan)
+    }
+
+    pub fn has_slowed_links(&self, plan: &Plan) -> bool {
+        plan.network.links.len() > self.written.network.links.len()
     }
 
     /// The number of the scenario's owners, up to those of a crowd.
@@ -154,7 +163,7 @@ impl Stage {
         let work = &plan.workload;
         let calls = exchange(plan).saturating_mul(2);
         let tenure = (work.hold.max() + calls).saturating_mul(work.takes as u64) + work.think.max();
-        let length = self.start.max(work.last_arrives.unwrap_or_default())
+        let length = self.start.max(work.last_arrives.max(work.first_work_ends).unwrap_or_default())
             + tenure.saturating_mul(tenures.into())
             + self.faults_last(plan);
         Span::from_millis(length.min(Span::LONGEST).as_millis())
@@ -170,7 +179,19 @@ impl Stage {
 }
 
 impl Speed {
+    /// The links that the scenario gives a latency keep it.
     pub fn apply_to(self, plan: &mut Plan) {
+        let latency = &plan.network.latency;
+        if let Speed::ByLink(layout) = self
+            && latency.min() < latency.max()
+        {
+            let is_written = |link: &Link| {
+                plan.network.links.iter().any(|it| (&it.from, &it.to) == (&link.from, &link.to))
+            };
+            let mut links = layout.slow_links(plan, latency.max());
+            links.retain(|link| !is_written(link));
+            plan.network.links.extend(links);
+        }
         plan.network.latency = self.of(&plan.network.latency);
         plan.disk.sync = self.of(&plan.disk.sync);
     }
@@ -180,7 +201,9 @@ impl Speed {
             Speed::Uneven if times.min() < times.max() => Distribution::uniform(times.min(), times.max()),
             Speed::Drawn | Speed::Uneven => times.clone(),
             Speed::Slowest => Distribution::constant(times.max()),
-            Speed::Fastest => Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max())),
+            Speed::Fastest | Speed::ByLink(_) => {
+                Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max()))
+            }
         }
     }
 }
@@ -232,4 +255,5 @@ pub(crate) fn remove_clients(plan: &mut Plan, names: &[String]) {
     let gone: BTreeSet<&String> = names.iter().filter(|name| !is_named(name)).collect();
     plan.clients.retain(|client| !gone.contains(&client.name));
     plan.machines.retain(|machine| !gone.contains(&machine.name));
+    plan.network.links.retain(|link| !gone.contains(&link.from) && !gone.contains(&link.to));
 }

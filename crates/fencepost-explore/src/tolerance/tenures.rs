@@ -1,9 +1,10 @@
 //! Records runs without the movable faults, and chooses the tenures in them that the faults strike.
 
 use super::candidate::{Candidate, World};
-use super::ends::{EventId, exchange, kinds_in};
+use super::ends::{EventId, digest, exchange, kinds_in};
 use super::faults::RangedFault;
 use super::latecomer::Latecomer;
+use super::layout::Layout;
 use super::runner::Runner;
 use super::stage::{Cast, Speed};
 use super::starts::{Action, Actor, Phase, Start, Turn};
@@ -43,6 +44,8 @@ pub(super) enum Rivals {
     Latecomer,
     /// Two clients have two tenures each, and stay away for this long in between.
     Returning(Span),
+    /// All ask at once, and the first holder works until this time. It stands for a queue ahead of the second.
+    Waiting(Span),
     /// The scenario's clients ask again and again, so an earlier holder comes back as a rival, with its connections open.
     Crowd,
 }
@@ -52,6 +55,7 @@ impl Rivals {
         match self {
             Rivals::Racing(tenures) => tenures,
             Rivals::Latecomer => 1,
+            Rivals::Waiting(_) => 2,
             Rivals::Returning(_) | Rivals::Crowd => 3,
         }
     }
@@ -145,6 +149,7 @@ impl Tenures {
         }
         if !is_sampled {
             all.extend(old_session::before_renewal(runner)?);
+            all.extend(slowed_holders(runner)?);
         }
         let mut chosen: BTreeMap<Shape, usize> = BTreeMap::new();
         for (index, tenure) in all.iter().enumerate() {
@@ -224,7 +229,7 @@ impl Tenure {
         let Some(begins) = steps.iter().find(|it| it.step.action == has_read).or(steps.first()) else {
             return Vec::new();
         };
-        let round_trip = self.world.plan.network.latency.max().saturating_mul(2);
+        let round_trip = self.world.plan.network.longest_latency().saturating_mul(2);
         let is_timer = |pair: &&[&Start]| {
             pair[1].step.action == Action::Deadline
                 || pair[1].at.since(pair[0].at) > round_trip.saturating_mul(2)
@@ -246,6 +251,25 @@ impl Tenure {
     }
 }
 
+/// A tenure for each corner of the layouts, if that has links of its own and lets the slowed client get the lock.
+fn slowed_holders(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
+    let mut all: Vec<Tenure> = Vec::new();
+    for layout in Layout::CORNERS {
+        if runner.is_over() {
+            break;
+        }
+        let recipe = Recipe { speed: Speed::ByLink(layout), work: Work::Longest, rivals: Rivals::Latecomer };
+        let tenure = record(runner, 0, recipe)?;
+        let plan = &tenure.world.plan;
+        let is_new = all.iter().all(|it| it.world.plan.network != plan.network);
+        let is_slowed = runner.stage.has_slowed_links(plan) && tenure.client == plan.clients[0].name;
+        if is_new && is_slowed && tenure.first_grant.is_some() {
+            all.push(tenure);
+        }
+    }
+    Ok(all)
+}
+
 /// A tenure like one of this recipe, with other luck for each number. `None` if the search is over.
 pub(super) fn further_tenure(
     runner: &mut Runner<'_>,
@@ -253,14 +277,25 @@ pub(super) fn further_tenure(
     number: u64,
 ) -> Result<Option<Rc<Tenure>>, String> {
     // A slow network gives the longest overrun, but a rival needs a fast one to use it.
+    let by_link = Speed::ByLink(Layout::of_bits(digest(number)));
     let speeds = [speed, Speed::Uneven, Speed::Drawn, Speed::Fastest, speed, Speed::Uneven, Speed::Drawn];
+    let speeds = [&speeds[..], &[by_link, Speed::Uneven, Speed::Drawn, by_link]].concat();
     let speed = speeds[number as usize % speeds.len()];
     let casts = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd, Rivals::Latecomer, rivals];
     let rivals = casts[number as usize % casts.len()];
     let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
-    let key = (Recipe { speed, work, rivals }, number);
+    tenure_with_luck(runner, Recipe { speed, work, rivals }, number)
+}
+
+/// A tenure of exactly this recipe, with other luck for each number. `None` if the search is over.
+pub(super) fn tenure_with_luck(
+    runner: &mut Runner<'_>,
+    recipe: Recipe,
+    number: u64,
+) -> Result<Option<Rc<Tenure>>, String> {
+    let key = (recipe, number);
     if !runner.further_tenures.contains_key(&key) && !runner.is_over() {
-        let mut tenure = record(runner, FIRST_FURTHER_SEED + number, key.0)?;
+        let mut tenure = record(runner, FIRST_FURTHER_SEED + number, recipe)?;
         // Only the survey reads the usual events.
         tenure.usual.clear();
         tenure.starts.iter_mut().for_each(|start| runner.start_parts.share(start));
@@ -329,8 +364,10 @@ fn draw_world(
     let plans = (0..choices).map(|nth| Plan::clone(series.draw(runner.seed(seed * choices + nth))));
     let mut plan = target.fitted(plans.max_by_key(error).expect("there is a choice"));
     let fixed = faults.fixed_in(&plan, &series);
-    speed.apply_to(&mut plan);
     let workload = &mut plan.workload;
+    if let Rivals::Waiting(until) = rivals {
+        workload.first_work_ends = Some(until);
+    }
     if !workload.is_scheduled() && rivals != Rivals::Crowd {
         workload.think = Distribution::constant(workload.think.min());
     }
@@ -350,6 +387,7 @@ fn draw_world(
     if rivals == Rivals::Latecomer && matches!(cast, Cast::Duel { .. }) && plan.clients.len() > 1 {
         plan.workload.last_arrives = Some(stage.start.min(FIRST_GRANT) + plan.workload.hold.max());
     }
+    speed.apply_to(&mut plan);
     let mut world = runner.world(plan, cast);
     world.recipe = Some(Recipe { speed, work, rivals });
     (world, fixed)

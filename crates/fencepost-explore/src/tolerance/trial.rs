@@ -6,7 +6,9 @@ use super::faults::{Faults, duration, origin};
 use super::stage::{Cast, Stage, space_out};
 use super::tenures::{Recipe, Rivals};
 use crate::search::{FailingRun, SearchRun, SearchTarget};
-use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, PlannedFault, Span, Violation, property_name};
+use fencepost_model::{
+    EndOfRun, FaultImpact, Instant, Placement, Plan, PlannedFault, Span, Violation, property_name,
+};
 use fencepost_scenario::ClaimLimits;
 use fencepost_sim::{FaultOutcome, OUTLINE_LIMIT, Outline, RunBuffers, RunResult};
 use fencepost_sweep::Harm;
@@ -77,6 +79,7 @@ impl Rig<'_, '_> {
         if world.is_seed {
             return self.whole(plan, outline);
         }
+        self.spare_first_work(&mut plan);
         let Some(latecomer) = world.latecomer else { return self.cast(plan, world.cast, outline) };
         plan.workload.last_arrives = Some(latecomer.arrival(&plan, *began));
         let mut runs = self.cast(plan.clone(), world.cast, outline)?;
@@ -88,6 +91,17 @@ impl Rig<'_, '_> {
             }
         }
         Ok(runs)
+    }
+
+    /// Lets no fault begin during a first work that the search has made longer than the scenario allows.
+    fn spare_first_work(&self, plan: &mut Plan) {
+        let written = self.stage.written.workload.first_work_ends;
+        let Some(end) = plan.workload.first_work_ends.filter(|end| Some(*end) != written) else { return };
+        for fault in &mut plan.faults {
+            if let Placement::At(start) = &mut fault.place {
+                *start = end.max(*start);
+            }
+        }
     }
 
     fn cast(&mut self, mut plan: Plan, cast: Cast, outline: Option<Outline>) -> Result<Runs, String> {

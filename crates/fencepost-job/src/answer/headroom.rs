@@ -167,6 +167,9 @@ fn least_headroom(result: Option<&HazardResult>, column: Option<&ColumnLimit>, m
         Tolerated::All if result.is_some() => None,
         Tolerated::All if measured <= column.tried.0 => Some(Headroom::Left(column.tried.0 - measured)),
         Tolerated::All | Tolerated::Unknown(_) => Some(Headroom::NotPromised),
+        Tolerated::Margin(margin) if margin.approximate && !margin.falls_short_of(measured) => {
+            Some(Headroom::NotPromised)
+        }
         Tolerated::Margin(margin) => Some(match margin.tolerated() {
             0 => Headroom::None,
             safe if safe < measured => Headroom::Short(measured - safe),

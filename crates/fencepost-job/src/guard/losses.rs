@@ -43,8 +43,14 @@ impl fmt::Display for Floor {
 }
 
 impl Floor {
-    fn is_broken_by(self, tolerated: &Tolerated) -> bool {
-        matches!(tolerated, Tolerated::Margin(margin) if Floor::UpTo(Span(margin.tolerated())) < self)
+    pub(super) fn is_broken_by(self, tolerated: &Tolerated) -> bool {
+        match (self, tolerated) {
+            (Floor::UpTo(size), Tolerated::Margin(margin)) => {
+                size > Span::ZERO && margin.falls_short_of(size.0)
+            }
+            (Floor::Safe, Tolerated::Margin(_)) => true,
+            _ => false,
+        }
     }
 }
 
@@ -53,7 +59,8 @@ impl Loss {
     pub(super) fn is_undone_by(&self, tolerated: &Tolerated) -> bool {
         let is_smaller = self.before.as_ref().is_some_and(|it| tolerated.is_below(&it.tolerated, it.tried));
         let is_too_small = self.floor.is_some_and(|floor| floor.is_broken_by(tolerated));
-        !is_smaller && !is_too_small && !matches!(tolerated, Tolerated::Unknown(_))
+        let is_known = !matches!(tolerated, Tolerated::Unknown(_)) && !tolerated.is_moving();
+        is_known && !is_smaller && !is_too_small
     }
 
     /// The size by which the margin would have to grow; `None` if no size is enough.
@@ -64,14 +71,13 @@ impl Loss {
     }
 }
 
-/// The floors that these margins just keep.
+/// The floors that these margins just keep. A column without a safe size has none.
 ///
 /// Only a gate makes the data safe at any size. Elsewhere the floor is the largest fault that was tried, because a longer
 /// lease brings larger faults.
 pub fn todays_floors(limits: &LockLimits, gate: Gate) -> Vec<(&ColumnLimit, Floor)> {
     let floor = |column: &ColumnLimit| match (column.harm, &column.tolerated) {
         (GuardedHarm::Data, Tolerated::All) if gate != Gate::None => Some(Floor::Safe),
-        (_, Tolerated::Margin(margin)) => Some(Floor::UpTo(Span(margin.dependable()))),
         _ => column.safe_size().map(Floor::UpTo),
     };
     limits.guarded().filter_map(|column| Some((column, floor(column)?))).collect()
@@ -124,8 +130,11 @@ pub(super) fn notices(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<No
             Some((Tolerated::All, tried)) if (Floor::UpTo(tried + Span(1))..Floor::Safe).contains(floor) => {
                 (Unclear, format!("cannot be checked, because faults were only tried up to {tried}"))
             }
+            Some((moving, _)) if moving.is_moving() && !floor.is_broken_by(moving) => {
+                (Warning, "is not confirmed: no run breaks it, but the search found no safe size".to_owned())
+            }
             Some((Tolerated::Margin(margin), _))
-                if *floor < Floor::UpTo(Span(margin.dependable() / 10 * 9)) =>
+                if *floor < Floor::UpTo(Span(margin.tolerated() / 10 * 9)) =>
             {
                 (Improvement, "is below today's margin".to_owned())
             }

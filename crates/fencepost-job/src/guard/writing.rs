@@ -8,7 +8,7 @@ use crate::margins::limits::{GuardedHarm, LockLimits};
 use crate::rows::JobRow;
 use crate::scenarios::times::{whole_seconds, work_under};
 use fencepost_explore::grid::Outage;
-use fencepost_model::Gate;
+use fencepost_model::{Gate, Span};
 use fencepost_scenario::{Job, Variant, Vocabulary};
 use toml_edit::{DocumentMut, Key};
 
@@ -86,14 +86,23 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
     for (placed, _) in rows.iter().filter(|(placed, _)| placed.overridden.is_none()) {
         // The rows of one lock share its floors, so the weakest sets them.
         let same_lock = rows.iter().filter(|(other, _)| other.index == placed.index);
-        let all = same_lock.flat_map(|(it, limits)| todays_floors(limits, it.lock().advice.variant.gate));
-        let all = Vec::from_iter(all);
+        let all =
+            same_lock.clone().flat_map(|(it, limits)| todays_floors(limits, it.lock().advice.variant.gate));
+        let mut all = Vec::from_iter(all);
         let (lock, old) = (placed.lock(), GuardedLock::of(*placed).floors);
-        let has_data = all.iter().any(|(column, _)| column.harm == GuardedHarm::Data);
+        // A moving margin gets no floor. If its run breaks the old one, only the harm as a whole can be accepted.
+        for moving in
+            same_lock.clone().flat_map(|(_, limits)| limits.guarded()).filter(|it| it.tolerated.is_moving())
+        {
+            all.retain(|(column, floor)| column.key() != moving.key() || *floor == Floor::UpTo(Span::ZERO));
+            if old.get(&moving.key()).is_some_and(|floor| floor.is_broken_by(&moving.tolerated)) {
+                all.push((moving, Floor::UpTo(Span::ZERO)));
+            }
+        }
+        let has_data = same_lock.clone().any(|(_, limits)| limits.of_data().next().is_some());
         // For a job without data, the worst that a change can do is to keep it from running.
         if !has_data && !old.contains_key(OUTAGE_FLOOR) {
-            let outages =
-                rows.iter().filter(|(it, _)| it.index == placed.index).map(|(_, limits)| limits.outage);
+            let outages = same_lock.map(|(_, limits)| limits.outage);
             if let Some(Some(Outage::Lasts(longest))) = outages.max() {
                 let path = [&lock.table[..], &["floor".to_owned(), "outage".to_owned()]].concat();
                 let allowed = whole_seconds(longest.saturating_mul(OUTAGE_FACTOR));

@@ -42,12 +42,27 @@ impl Tolerated {
     /// The faults that both tolerate.
     #[must_use]
     pub fn least(self, other: Tolerated) -> Tolerated {
-        std::cmp::min_by_key(self, other, |it| match it {
+        let mut both = [self, other];
+        both.sort_by_key(|it| match it {
             Tolerated::Margin(margin) if margin.times <= 1 && margin.tolerated() == 0 => (0, margin.rank()),
             Tolerated::Unknown(_) => (1, Default::default()),
             Tolerated::Margin(margin) => (2, margin.rank()),
             Tolerated::All => (3, Default::default()),
-        })
+        });
+        match both {
+            // A moving margin leaves no size safe, but must not hide the other's smaller failing run.
+            [Tolerated::Margin(moving), Tolerated::Margin(other)]
+                if moving.approximate && other.times == moving.times && other.breaks < moving.breaks =>
+            {
+                Tolerated::Margin(other.without_safe_size())
+            }
+            [least, _] => least,
+        }
+    }
+
+    /// Whether a harm was found, but runs were still moving its margin when the search ended.
+    pub fn is_moving(&self) -> bool {
+        matches!(self, Tolerated::Margin(margin) if margin.approximate)
     }
 
     /// Whether this is clearly less than `other`, whose faults had sizes up to `tried`.
@@ -55,7 +70,7 @@ impl Tolerated {
         match (self, other) {
             (Tolerated::Margin(margin), Tolerated::Margin(other)) => margin.is_below(other, tried),
             (Tolerated::Margin(margin), Tolerated::All) => {
-                margin.tolerated() == 0 || margin.breaks <= Some(tried.0)
+                margin.falls_short_of(1) || margin.breaks <= Some(tried.0)
             }
             _ => false,
         }

@@ -41,7 +41,7 @@ fencepost_model::named! {
         LeaderPauses = "job-pause-leader",
         /// A server's clock jumps
         ClockJumps = "job-skew-server",
-        /// The holder's clock runs slower than all others
+        /// The holder's clock runs slow, and all others fast
         ClocksDrift = "job-drift",
         /// Split brain
         Split = "job-split",
@@ -146,8 +146,10 @@ impl JobScenario {
                 let all = ["c1", "c2", "c3"].map(|client| keys! { "who": client, "by": offset() });
                 all.map(|keys| FaultTable { when: None, kind: "skew", keys }).into()
             }
-            // Only the difference between clocks matters, so this also stands for servers and rivals that are fast.
-            ClocksDrift => early("drift", keys! { "who": "holder", "ppm": format!("-{LARGEST_DRIFT}ppm") }),
+            ClocksDrift => early(
+                "drift",
+                keys! { "who": "holder", "ppm": format!("-{LARGEST_DRIFT}ppm"), "opposed": true },
+            ),
             ServerCrashes => {
                 let seldom = range(pace, percent(pace, 200));
                 vec![every(seldom, "power-cut", keys! { "who": "server", "restart-after": size })]

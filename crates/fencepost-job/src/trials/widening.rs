@@ -135,9 +135,10 @@ impl Widener<'_> {
 fn is_clearly_wider(changed: &Tolerated, before: &StoredMargin) -> bool {
     match changed {
         Tolerated::All => true,
-        // The margin was still shrinking when its search ended, so the gain may be none.
-        Tolerated::Margin(new) if new.approximate => false,
-        Tolerated::Margin(new) => new.times >= before.times && new.tolerated() > before.tolerated() / 5 * 6,
+        Tolerated::Margin(new) => {
+            let old_size = if before.approximate { before.breaks.unwrap_or(0) } else { before.tolerated() };
+            new.times >= before.times && new.tolerated() > old_size / 5 * 6
+        }
         Tolerated::Unknown(_) => false,
     }
 }
@@ -160,8 +161,7 @@ mod tests {
         let mut margin = StoredMargin::default();
         margin.safe = Some(safe);
         margin.breaks = Some(safe + 1);
-        margin.approximate = approximate;
-        margin
+        if approximate { margin.without_safe_size() } else { margin }
     }
 
     #[test]

@@ -117,6 +117,8 @@ faults! {
     Drift = "drift" at who: WHO {
         ppm: Ppm = required("ppm", "how much faster, in parts per million"),
         hold: OptionalTime<Time> = optional("hold", "until all faults end", "the duration"),
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        opposed: Flag = optional("opposed", "false", "all other clocks drift as much in the other direction"),
     }
     noun: "clock drift", summary: "a clock runs faster or slower",
     harms: "owners whose clock is slower than that of the store, so that their lease ends earlier than they \

@@ -8,9 +8,10 @@ use fencepost_model::{FaultImpact, FaultKind, Span};
 use fencepost_sweep::store::{OtherFault, StoredMargin};
 
 /// The first words of a margin, each with its meaning.
-pub(super) const LEGEND: [(&str, &str); 5] = [
+pub(super) const LEGEND: [(&str, &str); 6] = [
     ("over", "a larger fault does the harm above; at this size the search finds none"),
     ("under", "it breaks if the crashed machine is back sooner"),
+    (SEEN_AT, STILL_MOVING),
     (ANY_SIZE, "no size of the fault was found to be safe"),
     (NO_FAULT, "it breaks without a fault too"),
     (NOT_KNOWN, "the margin could not be measured"),
@@ -20,9 +21,10 @@ const ANY_SIZE: &str = "any size";
 const NO_FAULT: &str = "no fault";
 const NOT_KNOWN: &str = "size unclear";
 
-/// The mark before the size of an approximate margin, and its meaning.
-pub(crate) const APPROXIMATE: (&str, &str) =
-    ("~", "the margin was still moving when the search ended, so the true one may be worse");
+const SEEN_AT: &str = "seen at";
+
+/// The meaning of the size of an approximate margin.
+pub(crate) const STILL_MOVING: &str = "a run did the harm at this size, and no size is known to be safe: the search was still finding others when it ended";
 
 pub(super) const OUTAGE: (&str, &str) =
     ("outage", "the longest time in which a healthy client asked and nobody got it");
@@ -36,10 +38,11 @@ pub(crate) fn short(cell: &Cell) -> Option<String> {
     };
     Some(match margin.safe {
         _ if margin.fault.is_none() => NO_FAULT.to_owned(),
+        None if margin.approximate => seen_at(margin),
         None => ANY_SIZE.to_owned(),
         Some(safe) => {
             let side = if Some(safe) < margin.breaks { "over" } else { "under" };
-            format!("{side} {}{}", mark(margin), size(margin, safe))
+            format!("{side} {}", size(margin, safe))
         }
     })
 }
@@ -51,7 +54,8 @@ pub(crate) fn long(cell: &Cell) -> Option<String> {
         None => short,
         Some(facts) if short == ANY_SIZE => format!("any {}", facts.noun),
         Some(facts) => {
-            let noun = if facts.size.is_some() { facts.noun } else { "down for" };
+            let noun =
+                if facts.size.is_some() || short.starts_with(SEEN_AT) { facts.noun } else { "down for" };
             format!("{noun} {short}{}", times(cell).map(|times| format!(", {times}")).unwrap_or_default())
         }
     };
@@ -72,8 +76,9 @@ pub(crate) fn beside(margin: &StoredMargin) -> Option<String> {
     (!all.is_empty()).then(|| format!(", with {}", list(all)))
 }
 
-fn mark(margin: &StoredMargin) -> &'static str {
-    if margin.approximate { APPROXIMATE.0 } else { "" }
+/// The size in the failing run of an approximate margin.
+fn seen_at(margin: &StoredMargin) -> String {
+    format!("{SEEN_AT} {}", size(margin, margin.breaks.unwrap_or(0)))
 }
 
 /// A margin in words that need no legend, such as `pause > 8.3 s`. `None` if the harm needs no fault.
@@ -85,17 +90,18 @@ pub(crate) fn plain(margin: &StoredMargin) -> Option<String> {
         FaultKind::Skew => "skew",
         FaultKind::Drift => "drift",
         kind if kind.facts().impact != FaultImpact::Crash => kind.facts().noun,
-        _ if margin.safe.is_none() => "crash",
+        _ if margin.safe.is_none() && !margin.approximate => "crash",
         _ if is_upper_limit => "downtime",
         _ => "restart",
     };
     let plural = if noun.ends_with("sh") { "es" } else { "s" };
     let faults = if margin.times > 1 { format!("{} {noun}{plural}", margin.times) } else { noun.to_owned() };
     Some(match margin.safe {
+        None if margin.approximate => format!("{faults} of {}", size(margin, margin.breaks.unwrap_or(0))),
         None => format!("any {faults}"),
         Some(safe) => {
             let side = if is_upper_limit { '>' } else { '<' };
-            format!("{faults} {side} {}{}", mark(margin), plain_size(margin, safe))
+            format!("{faults} {side} {}", plain_size(margin, safe))
         }
     })
 }
@@ -184,17 +190,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_margin_says_that_it_is_approximate_and_names_the_other_fault() {
+    fn a_moving_margin_gives_only_its_run_and_names_the_other_fault() {
         let mut margin = StoredMargin::default();
         margin.fault = Some("partition".to_owned());
         margin.safe = Some(Span::from_millis(400).0);
         margin.breaks = Some(Span::from_millis(410).0);
         margin.times = 1;
         assert_eq!((plain(&margin).as_deref(), beside(&margin)), (Some("cut > 400 ms"), None));
-        margin.approximate = true;
+        margin = margin.without_safe_size();
         margin.beside =
             vec![OtherFault { fault: "pause".to_owned(), size: Some(Span::from_millis(5_500).0) }];
-        assert_eq!(plain(&margin).as_deref(), Some("cut > ~400 ms"));
+        assert_eq!(plain(&margin).as_deref(), Some("cut of 410 ms"));
         assert_eq!(beside(&margin).as_deref(), Some(", with a pause of 5.5 s"));
     }
 }

@@ -85,8 +85,6 @@ pub(crate) fn legend(tables: &[&GridTable]) -> Vec<(String, String)> {
     for (word, meaning) in margin::LEGEND {
         add(cells().filter_map(margin::short).any(|text| text.starts_with(word)), word, meaning);
     }
-    let is_approximate = cells().filter_map(Cell::worst_margin).any(|(margin, _)| margin.approximate);
-    add(is_approximate, margin::APPROXIMATE.0, margin::APPROXIMATE.1);
     add(cells().any(|cell| margin::outage(cell).is_some()), margin::OUTAGE.0, margin::OUTAGE.1);
     entries
 }

@@ -160,6 +160,9 @@ pub(super) fn sentence(fault: &Fault, struck: &Struck, roster: &Roster) -> Strin
             format!("{} {} {who} began, {}", fault.facts().noun, way(direction), lasting(hold))
         }
         Fault::Skew { by, .. } => format!("the clock of {who} was wrong by {}", signed(by)),
+        Fault::Drift { ppm, opposed: true, .. } => {
+            format!("the clock of {who} began to drift by {ppm:+} ppm, and all others by {:+} ppm", -ppm)
+        }
         Fault::Drift { ppm, .. } => format!("the clock of {who} began to drift by {ppm:+} ppm"),
         Fault::Stall { hold, .. } => format!("the disk of {who} stalled {}", lasting(hold)),
         Fault::DiskError { hold, .. } => format!("the disk of {who} began to fail, {}", lasting(hold)),
@@ -243,6 +246,7 @@ fn phrase(fault: &Fault, key: &str) -> String {
         "turn" => " in turns of",
         "restart-after" => ", starts again after",
         "background" => " in the background",
+        "opposed" => ", and all other clocks the other way",
         "by" if matches!(fault, Fault::Reorder { .. }) => " by at most",
         key => return format!(" {key}"),
     };

@@ -1,6 +1,7 @@
 //! Describes one run: a diagram with a lane per participant, an account in prose, and the verdicts.
 
 mod commands;
+mod conditions;
 mod event_words;
 mod fault_events;
 mod fault_text;

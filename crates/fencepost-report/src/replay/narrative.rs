@@ -40,6 +40,7 @@ pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
     if more > 0 {
         sentences.push(format!("{} more events are left out.", thousands(more as u64)));
     }
+    sentences.extend(run.plan.into_iter().flat_map(super::conditions::sentences));
     sentences.extend(super::total_loss::total_loss(run));
     sentences.extend(super::server_account::sentences(run));
     sentences

@@ -2,8 +2,8 @@
 
 use crate::formatting::short_name;
 use fencepost_model::{
-    Event, EventKind, Instant, Judgement, MachineId, PlannedFault, ProcessId, ProcessRole, Roster, Site,
-    Verdict, Violation, WorldEvent,
+    Event, EventKind, Instant, Judgement, MachineId, Plan, PlannedFault, ProcessId, ProcessRole, Roster,
+    Site, Verdict, Violation, WorldEvent,
 };
 use fencepost_sweep::{FaultRole, Replayed};
 use std::collections::BTreeMap;
@@ -11,6 +11,8 @@ use std::collections::BTreeMap;
 /// A run, or part of a history that was recorded elsewhere.
 #[derive(Clone, Copy)]
 pub(crate) struct RecordedRun<'a> {
+    /// `None` for an imported history.
+    pub plan: Option<&'a Plan>,
     pub faults: &'a [PlannedFault],
     /// The role of each fault; empty if they were not examined.
     pub fault_roles: &'a [FaultRole],
@@ -35,6 +37,7 @@ impl<'a> RecordedRun<'a> {
     pub fn of(replayed: &'a Replayed) -> RecordedRun<'a> {
         let result = &replayed.result;
         RecordedRun {
+            plan: Some(&replayed.plan),
             faults: &replayed.plan.faults,
             fault_roles: &replayed.fault_roles,
             roster: &result.roster,

@@ -47,7 +47,8 @@ impl LimitReport {
             return LimitReport { name, run, picture, size, cure, ..limit };
         }
         let Some(exceeded) = exceeded else {
-            let (work, latency) = (in_words(plan.workload.hold.max()), in_words(plan.network.latency.max()));
+            let (work, latency) =
+                (in_words(plan.workload.hold.max()), in_words(plan.network.longest_latency()));
             let sizes = plan.faults.iter().filter_map(|fault| fault_size(&fault.what));
             let size = match sizes.max() {
                 _ if plan.faults.is_empty() => "-".to_owned(),

@@ -98,6 +98,17 @@ pub const NETWORK: TableSpec = TableSpec {
             "the time until the first retransmission; further ones come after 2, 4, 8 times as long, and so on",
         ),
         key("give-up", POSITIVE_TIME, "15m", "how long a connection retransmits before it breaks"),
+        key("links", Tables(&LINK), ABSENT, "the links that have another latency"),
+    ],
+};
+
+pub const LINK: TableSpec = TableSpec {
+    name: "[[network.links]]",
+    about: "The way from one machine to another. The way back is another link.",
+    keys: &[
+        key("from", Word(WordKind::Name), REQUIRED, "the sender, such as `c1`, `node-2` or `resource`"),
+        key("to", Word(WordKind::Name), REQUIRED, "the receiver"),
+        key("latency", ANY_TIME, REQUIRED, "the time that each message takes"),
     ],
 };
 
@@ -155,6 +166,7 @@ pub const WORKLOAD: TableSpec = TableSpec {
         key("extend-every", POSITIVE_TIME, "never", "how often to extend the lease, if the lock can"),
         key("ask-status", Rate, "0%", "how often an owner asks for the status of the lock"),
         key("last-arrives", POSITIVE_TIME, "at once", "when the last client begins"),
+        key("first-work-ends", POSITIVE_TIME, ABSENT, "no work ends sooner, so that other clients wait long"),
         key(
             "skip-idle",
             Flag,

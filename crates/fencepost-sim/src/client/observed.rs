@@ -6,8 +6,8 @@ use crate::owners::Operation;
 use crate::world::WorldState;
 use fencepost_lock::{DrawnTime, ObservedEnv, Reply, ResourceOperation, ResourceReply, ResourceRequest};
 use fencepost_model::{
-    BeliefEnd, Call, ClientEvent, DrawPurpose, EventKind, LockId, Mode, Mono, OpTag, Outcome, OwnerId,
-    ProcessId, Site, Span, TenureId,
+    BeliefEnd, Call, ClientEvent, DrawPurpose, EventKind, Instant, LockId, Mode, Mono, OpTag, Outcome,
+    OwnerId, ProcessId, Site, Span, TenureId,
 };
 use std::cell::Cell;
 use std::future::{Future, poll_fn};
@@ -166,7 +166,13 @@ impl ObservedEnv for SimEnv {
             };
             let origin =
                 state.draws.origins.owner(owner, owner_state.incarnation, owner_state.next_op + 1, 0);
-            distribution.quantile(state.draws.draw(purpose, origin, 0))
+            let drawn = distribution.quantile(state.draws.draw(purpose, origin, 0));
+            match (what, state.plan.workload.first_work_ends) {
+                (DrawnTime::Hold, Some(end)) => {
+                    drawn.max(end.saturating_sub(state.now.since(Instant::START)))
+                }
+                _ => drawn,
+            }
         })
     }
 

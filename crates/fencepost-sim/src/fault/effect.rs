@@ -116,6 +116,10 @@ impl WorldState {
         {
             return self.begin_operation(fault, what, &struck.processes);
         }
+        if let Fault::Drift { ppm, opposed: true, .. } = *what {
+            let others = self.machine_ids().filter(|it| !struck.processes.contains(&process_on(*it)));
+            others.for_each(|machine| self.begin_drift(fault, machine, -ppm));
+        }
         let (network, who) = (&mut self.network.disturbances, struck.clone());
         let (direction, effect, hold) = match *what {
             Fault::Partition { direction, hold, .. } | Fault::Flap { direction, hold, .. } => {
@@ -187,8 +191,7 @@ impl WorldState {
                 }
             }
             Fault::Drift { ppm, hold, .. } => {
-                self.machines[machine].drifts.push((fault, *ppm));
-                self.rate_changed(machine);
+                self.begin_drift(fault, machine, *ppm);
                 return *hold;
             }
             Fault::Stall { slower, hold, .. } => {
@@ -225,12 +228,8 @@ impl WorldState {
             Fault::Delay { .. } | Fault::Loss { .. } | Fault::Duplicate { .. } | Fault::Reorder { .. } => {
                 self.network.disturbances.remove(fault);
             }
-            Fault::Drift { .. } => {
-                for &machine in hit {
-                    self.machines[machine].drifts.retain(|(drift, _)| *drift != fault);
-                    self.rate_changed(machine);
-                }
-            }
+            Fault::Drift { opposed: true, .. } => self.machine_ids().for_each(|it| self.end_drift(fault, it)),
+            Fault::Drift { .. } => hit.iter().for_each(|machine| self.end_drift(fault, *machine)),
             Fault::Stall { .. } => hit.iter().for_each(|machine| self.end_stall(*machine, fault)),
             Fault::DiskError { .. } => {
                 hit.iter().for_each(|machine| self.machines[*machine].disk.errors -= 1)
@@ -299,6 +298,20 @@ impl WorldState {
     }
 
     /// Sets the rate of a machine's oscillator after a drift has begun or ended.
+    fn machine_ids(&self) -> impl Iterator<Item = MachineId> + use<> {
+        (0..self.roster.machines.len()).map(|index| MachineId(index as u32))
+    }
+
+    fn begin_drift(&mut self, fault: u32, machine: MachineId, ppm: i32) {
+        self.machines[machine].drifts.push((fault, ppm));
+        self.rate_changed(machine);
+    }
+
+    fn end_drift(&mut self, fault: u32, machine: MachineId) {
+        self.machines[machine].drifts.retain(|(drift, _)| *drift != fault);
+        self.rate_changed(machine);
+    }
+
     fn rate_changed(&mut self, machine: MachineId) {
         let state = &mut self.machines[machine];
         let ppm = state.ppm();

@@ -13,6 +13,7 @@
 mod connection;
 mod datagram;
 mod disturbance;
+mod latencies;
 mod link;
 mod message;
 mod retransmission;
@@ -21,6 +22,7 @@ mod send_timer;
 pub(crate) use connection::{Abandoned, Connection, ConnectionState};
 pub(crate) use datagram::{Body, Datagram, DatagramRole};
 pub(crate) use disturbance::{DatagramEffect, DatagramFault, LinkDelay, Partition};
+pub(crate) use latencies::LinkLatencies;
 pub use link::LinkId;
 pub(crate) use message::{Content, Received, ServerInput};
 pub(crate) use retransmission::{Arrival, GivenUp};

@@ -118,7 +118,7 @@ impl WorldState {
         }
         if self.idle.ends <= self.now || self.idle.began <= last_news {
             // Before the next step there has to be time to get the lock, and for the winner's read.
-            let lead = self.idle.call_time + self.plan.network.latency.max().saturating_mul(4);
+            let lead = self.idle.call_time + self.plan.network.longest_latency().saturating_mul(4);
             // A period is no longer than the quiet before it, in case something is about to happen unannounced.
             let latest = self.now + quiet.min(self.idle.longest) + lead;
             let ends = self.now + self.next_announced_step(latest).since(self.now).saturating_sub(lead);

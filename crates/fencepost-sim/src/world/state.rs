@@ -8,7 +8,7 @@ use super::{Queue, ScheduledStep, WorldBuffers};
 use crate::draws::Draws;
 use crate::fault::Faults;
 use crate::machine::{DeathCause, Machines, TimerAction, WakeUp};
-use crate::network::Network;
+use crate::network::{LinkLatencies, Network};
 use crate::observer::{EventLog, Moment, Observer};
 use crate::ordinary::StdLibrary;
 use crate::owners::Clients;
@@ -49,6 +49,7 @@ pub(crate) struct WorldState {
     pub machines: Machines,
     pub clients: Clients,
     pub network: Network,
+    pub latencies: LinkLatencies,
     pub faults: Faults,
     pub observer: Observer,
     pub idle: Idle,
@@ -105,6 +106,7 @@ impl WorldState {
             machines,
             clients,
             network,
+            latencies: LinkLatencies::of(plan),
             faults,
             observer: Observer::new(tenures, log, projection, &topology.rules, roster, plan),
             idle: Idle::of(&topology.rules),

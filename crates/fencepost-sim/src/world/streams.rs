@@ -121,7 +121,8 @@ impl WorldState {
     /// Draws the latency of a message.
     #[inline(always)]
     fn draw_latency(&mut self, message: &Packet) -> Span {
-        if let Some(constant) = self.plan.network.latency.constant_value() {
+        let of_link = self.latencies.between(message.source, message.target);
+        if let Some(constant) = of_link.or(self.plan.network.latency.constant_value()) {
             return constant;
         }
         let rank = match message.cause() {

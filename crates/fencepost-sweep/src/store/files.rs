@@ -32,7 +32,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Up to format 7, no search has `two_holders`, no margin has `survived`, `approximate` or `beside`, and no answer has
 /// the facts about its locks or a kind of job.
 /// Up to format 8, no answer says that a lock is local.
-pub const STORE_FORMAT: u32 = 9;
+/// Up to format 9, no plan has format 6, and an approximate margin has a safe size.
+pub const STORE_FORMAT: u32 = 10;
 
 /// The file `run.json`, which says what was run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

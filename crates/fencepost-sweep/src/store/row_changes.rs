@@ -74,7 +74,7 @@ fn margin_change(old: &StoredMargin, before: &StoredRow, now: &StoredRow) -> Opt
     let (search, harm) = (now.search.as_ref()?, old.harm());
     let tried = |row: &StoredRow| row.head.job.map_or(Span::ZERO, |job| job.largest_fault);
     let is_accepted =
-        |it: &StoredMargin| now.head.expect.accepted_margin.is_some_and(|least| it.tolerated() >= least.0);
+        |it: &StoredMargin| now.head.expect.accepted_margin.is_some_and(|least| !it.falls_short_of(least.0));
     let is_done = search.found.iter().any(|found| Harm::of_property(&found.property) == harm);
     let new = search.margins.iter().find(|margin| margin.harm() == harm);
     let trend = match new {

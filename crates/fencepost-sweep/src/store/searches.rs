@@ -8,7 +8,7 @@ use crate::refused::cannot_read;
 use crate::{Harm, Refused};
 use fencepost_model::{Assumption, Roster, Span, Violation};
 use serde::de::DeserializeOwned;
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
@@ -47,6 +47,7 @@ pub struct StoredSearch {
 /// The size of a crash is the time until the restart.
 #[non_exhaustive]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(remote = "Self")]
 pub struct StoredMargin {
     /// The kind of fault; `None` if the lock breaks without any.
     pub fault: Option<String>,
@@ -70,7 +71,8 @@ pub struct StoredMargin {
     /// The number of runs on the safe side, none of which did the harm. `None` up to format 7.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub survived: Option<u64>,
-    /// Whether runs were still moving the margin when the search ended.
+    /// Whether runs were still moving the margin when the search ended. Then `safe` is `None`: the harm is done at `breaks`,
+    /// and nothing is known about other sizes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub approximate: bool,
     /// The faults of other kinds that the failing run needs too.
@@ -87,7 +89,27 @@ pub struct OtherFault {
     pub size: Option<u64>,
 }
 
+impl Serialize for StoredMargin {
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        StoredMargin::serialize(self, serializer)
+    }
+}
+
+impl<'de> Deserialize<'de> for StoredMargin {
+    /// Up to format 9, an approximate margin has the safe size at which its search happened to end.
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<StoredMargin, D::Error> {
+        let stored = StoredMargin::deserialize(deserializer)?;
+        Ok(if stored.approximate { stored.without_safe_size() } else { stored })
+    }
+}
+
 impl StoredMargin {
+    /// The same failing run, as a margin that is still moving.
+    #[must_use]
+    pub fn without_safe_size(self) -> StoredMargin {
+        StoredMargin { safe: None, approximate: true, ..self }
+    }
+
     pub fn harm(&self) -> Harm {
         Harm::of_property(&self.property)
     }
@@ -104,11 +126,10 @@ impl StoredMargin {
         self.safe.and(self.survived)
     }
 
-    /// The size on which a guard can rely. Another search may find a smaller value for an approximate margin, so only half
-    /// of that counts.
+    /// Whether the search has shown that not all faults up to this size are harmless. An approximate margin shows only its run.
     #[doc(hidden)]
-    pub fn dependable(&self) -> u64 {
-        if self.approximate { self.tolerated() / 2 } else { self.tolerated() }
+    pub fn falls_short_of(&self, size: u64) -> bool {
+        if self.approximate { self.breaks <= Some(size) } else { self.tolerated() < size }
     }
 
     /// Whether this margin is smaller than `other` by more than the precision of the search, which is 5 %. The search for
@@ -117,11 +138,14 @@ impl StoredMargin {
     pub fn is_below(&self, other: &StoredMargin, tried: Span) -> bool {
         let ((faults, ..), (other_faults, ..)) = (self.rank(), other.rank());
         let (size, other_size) = (self.tolerated(), other.tolerated());
-        if faults != other_faults {
-            return faults < other_faults && size < tried.0.max(1);
-        }
         if other.approximate {
-            return size < other.dependable();
+            return false;
+        }
+        if faults != other_faults {
+            return faults < other_faults && self.falls_short_of(tried.0.max(1));
+        }
+        if self.approximate {
+            return self.falls_short_of(other_size - other_size / 20);
         }
         // A margin has two digits, so the true size may be up to a tenth larger.
         let largest_true_size = other.breaks.unwrap_or(0).min(other_size + other_size / 10);
@@ -133,9 +157,10 @@ impl StoredMargin {
     pub fn rank(&self) -> (u64, u8, u64) {
         let faults = if self.fault.is_some() { self.times.max(1) } else { 0 };
         match self.safe {
+            None if self.approximate => (faults, 2, self.breaks.unwrap_or(0)),
             None => (faults, 0, 0),
             Some(safe) if Some(safe) > self.breaks => (faults, 1, u64::MAX - safe),
-            Some(safe) => (faults, 2, safe),
+            Some(safe) => (faults, 3, safe),
         }
     }
 }
@@ -207,17 +232,27 @@ impl StoredSweep {
 mod tests {
     use super::*;
 
-    fn pause(safe: u64, approximate: bool) -> StoredMargin {
+    fn pause(safe: u64) -> StoredMargin {
         let (fault, breaks) = (Some("pause".to_owned()), Some(safe + 100));
-        StoredMargin { fault, safe: Some(safe), breaks, times: 1, approximate, ..StoredMargin::default() }
+        StoredMargin { fault, safe: Some(safe), breaks, times: 1, ..StoredMargin::default() }
     }
 
     #[test]
-    fn a_guard_relies_on_only_half_of_an_approximate_margin() {
-        let (exact, approximate, tried) = (pause(8_000, false), pause(8_000, true), Span(20_000));
-        assert_eq!([exact.dependable(), approximate.dependable()], [8_000, 4_000]);
-        assert!(pause(5_000, false).is_below(&exact, tried));
-        assert!(!pause(5_000, false).is_below(&approximate, tried));
-        assert!(pause(3_900, false).is_below(&approximate, tried));
+    fn a_moving_margin_is_worse_than_an_earlier_one_only_by_its_run() {
+        let (moving, tried) = (|safe| pause(safe).without_safe_size(), Span(20_000));
+        assert!(moving(5_000).is_below(&pause(8_000), tried));
+        assert!(!moving(9_000).is_below(&pause(8_000), tried));
+        assert!(!pause(1_000).is_below(&moving(8_000), tried), "no size was promised");
+        assert_eq!([8_000, 8_100].map(|floor| moving(8_000).falls_short_of(floor)), [false, true]);
+    }
+
+    #[test]
+    fn an_approximate_margin_of_format_9_loses_its_safe_size() {
+        let read = |margin| serde_json::from_str::<StoredMargin>(&json(&margin)).unwrap();
+        assert_eq!(
+            read(StoredMargin { approximate: true, ..pause(8_000) }),
+            pause(8_000).without_safe_size()
+        );
+        assert_eq!(read(pause(8_000)), pause(8_000));
     }
 }

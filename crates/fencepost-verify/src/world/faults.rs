@@ -218,7 +218,7 @@ impl<'a> Incident<'a> {
             Duplicate => Fault::Duplicate { who, rate: rate(), direction, hold },
             Skew => Fault::Skew { who, by: offset },
             Jump => Fault::Jump { who, by: offset },
-            Drift => Fault::Drift { who, ppm: sign as i32 * self.drift() as i32, hold: None },
+            Drift => Fault::Drift { who, ppm: sign as i32 * self.drift() as i32, hold: None, opposed: false },
         }
     }
 

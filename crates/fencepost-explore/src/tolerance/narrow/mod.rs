@@ -398,7 +398,7 @@ fn with_jumps_summed(faults: &[PlannedFault]) -> Vec<PlannedFault> {
 
 /// The size below which the luck of single messages decides, and not the size of a fault: one round trip.
 pub(crate) fn noise(plan: &Plan, kind: FaultKind) -> u64 {
-    if kind == FaultKind::Drift { 0 } else { plan.network.latency.max().saturating_mul(2).0 }
+    if kind == FaultKind::Drift { 0 } else { plan.network.longest_latency().saturating_mul(2).0 }
 }
 
 fn unit(kind: FaultKind) -> u64 {

@@ -4,6 +4,7 @@ use super::dice::Dice;
 use crate::tolerance::Sizes;
 use crate::tolerance::candidate::{Aim, Candidate};
 use crate::tolerance::faults::{MOST_FAULTS, duration, origin, resize, size_of};
+use crate::tolerance::layout::Layout;
 use crate::tolerance::runner::Runner;
 use crate::tolerance::stage::Speed;
 use crate::tolerance::starts::Start;
@@ -36,6 +37,7 @@ enum Variation {
     Work,
     /// The time at which the last client first asks.
     Arrival,
+    /// The speed of the whole network, or of each kind of link.
     Speed,
     /// The latency of each message, and the phase of each timer.
     Luck,
@@ -144,7 +146,7 @@ impl Drawer<'_, '_> {
     /// A time before or after this one, by anything from one message to a whole tenure with its lease.
     fn near(&mut self, time: Span, plan: &Plan) -> Span {
         let reach = self.runner.target.lease() + plan.workload.hold.max();
-        let distance = Span(self.dice.any_scale(plan.network.latency.max().0, reach.0));
+        let distance = Span(self.dice.any_scale(plan.network.longest_latency().0, reach.0));
         if distance < time && self.dice.one_in(2) { time.saturating_sub(distance) } else { time + distance }
     }
 
@@ -261,7 +263,8 @@ impl Drawer<'_, '_> {
     }
 
     fn other_speed(&mut self, lead: &Candidate) -> Option<Candidate> {
-        let speed = self.dice.pick([Speed::Fastest, Speed::Slowest, Speed::Uneven, Speed::Drawn])?;
+        let by_link = Speed::ByLink(Layout::of_bits(self.dice.between(0, u32::MAX.into())));
+        let speed = self.dice.pick([Speed::Fastest, Speed::Slowest, Speed::Uneven, Speed::Drawn, by_link])?;
         let written = &self.runner.stage.written;
         Some(lead.in_world(lead.world.changed(|plan| {
             plan.network = written.network.clone();

@@ -20,7 +20,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         p {
             "The size of each fault was halved down to two neighbours: at one a run fails, and at the other the search "
             "finds nothing. Drawn runs then tried to refute the safe side. A margin holds for the leases and the work of "
-            "its scenario. The mark " (margin::APPROXIMATE.0) " means that " (margin::APPROXIMATE.1) "."
+            "its scenario."
         }
         @for (title, rows) in scenarios { h3 { (title) } dl.words.margins { @for row in rows { (row) } } }
     })

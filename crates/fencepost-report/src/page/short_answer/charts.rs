@@ -42,11 +42,12 @@ fn largest_fault(lock: &RowAnswer) -> Span {
     lock.limits.columns.iter().map(|column| column.tried).max().unwrap_or_default()
 }
 
-/// The parts of a bar from left to right, each with its class and its size. Empty if nothing is known.
+/// The parts of a bar from left to right, each with its class and its size. Empty if no size is known to be safe or unsafe throughout.
 fn parts(tolerated: Option<&Tolerated>, tried: u64) -> Vec<(&'static str, u64)> {
     match tolerated {
         Some(Tolerated::All) => vec![("safe", tried)],
         Some(Tolerated::Margin(margin)) => match margin.safe.map(|safe| safe.min(tried)) {
+            None if margin.approximate => Vec::new(),
             None => vec![("unsafe", tried)],
             Some(safe) if margin.safe < margin.breaks => vec![("safe", safe), ("unsafe", tried - safe)],
             Some(safe) => vec![("unsafe", safe), ("safe", tried - safe)],

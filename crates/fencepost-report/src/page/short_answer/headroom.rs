@@ -19,7 +19,7 @@ fn line(row: &RowAnswer, fault: &FaultHeadroom) -> String {
     let FaultHeadroom { hazard, measured, headroom, changes, .. } = fault;
     let column = row.limits.of_data().find(|it| Some(it.faults) == HazardFacts::of(*hazard).column);
     let exceeds_column = column.is_some_and(
-        |it| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.tolerated() < *measured),
+        |it| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.falls_short_of(*measured)),
     );
     let remedy = match headroom {
         _ if !changes.is_empty() => format!("; {} restores the headroom", changes_in_words(changes)),

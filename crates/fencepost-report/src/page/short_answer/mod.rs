@@ -22,7 +22,7 @@ pub use terminal::{after_table, job_table, short_answer, story_command};
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::ci::review;
 use crate::formatting::{as_set, distinct};
-use crate::grid::margin::APPROXIMATE;
+use crate::grid::margin::{STILL_MOVING, tolerated};
 use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
 use crate::grid::short::{AT_RISK, QUESTION, ShortGrid};
@@ -30,7 +30,6 @@ use crate::grid::{settings, words};
 use choice::gate_of;
 use differences::Difference;
 use fencepost_explore::grid::{FaultFamily, GridTable};
-use fencepost_job::Tolerated;
 use fencepost_job::{Choice, FaultHeadroom, HazardFacts, JobAnswer, JobKind, Pick};
 use fencepost_model::Gate;
 use fixes::Code;
@@ -267,10 +266,8 @@ fn approximate_key(job: &JobAnswer) -> Option<String> {
         let columns = row.limits.of_data().map(|it| &it.tolerated);
         columns.chain(row.two_holders.iter().map(|it| &it.tolerated))
     });
-    let (mark, meaning) = APPROXIMATE;
-    results
-        .any(|it| matches!(it, Tolerated::Margin(margin) if margin.approximate))
-        .then(|| format!("The mark {mark} means that {meaning}. `--effort 4` searches further."))
+    let cell = tolerated(results.find(|it| it.is_moving())?);
+    Some(format!("In `{cell}`, {STILL_MOVING}. `--effort 4` searches further."))
 }
 
 /// The words of the short table that need a key.

@@ -1,0 +1,96 @@
+//! Gives each kind of link a speed of its own. The worst network is neither fast nor slow: it holds up the holder once its
+//! lease has begun, and nobody else.
+
+use crate::axis::server_machines;
+use fencepost_model::{Link, Plan, Span};
+
+/// The servers to which a kind of link is fast. They are the first ones of the plan.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+enum Near {
+    None,
+    One,
+    Majority,
+    All,
+}
+
+/// The links that are fast. All others have the longest latency. The holder is the first client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Layout {
+    /// From the holder to the servers.
+    requests: Near,
+    /// From the servers to the holder.
+    answers: Near,
+    /// Between the other clients and the servers.
+    rivals: Near,
+    is_data_near_holder: bool,
+    are_servers_near_each_other: bool,
+}
+
+impl Layout {
+    /// The holder learns late of its lease, and takes long to use it.
+    const LATE_ANSWERS: Layout = Layout {
+        requests: Near::All,
+        answers: Near::None,
+        rivals: Near::All,
+        is_data_near_holder: false,
+        are_servers_near_each_other: true,
+    };
+    /// A majority grants the lease at once. So the holder gets it despite a short time-out, but may wait for the others.
+    const LATE_MINORITY: Layout =
+        Layout { requests: Near::Majority, answers: Near::Majority, ..Layout::LATE_ANSWERS };
+    /// A rival can see the lease on one server before the holder's request has reached the others.
+    const LATE_REQUESTS: Layout =
+        Layout { requests: Near::One, rivals: Near::Majority, ..Layout::LATE_ANSWERS };
+
+    /// The layouts that are enumerated. The attack draws all others.
+    pub const CORNERS: [Layout; 3] = [Layout::LATE_ANSWERS, Layout::LATE_MINORITY, Layout::LATE_REQUESTS];
+
+    /// Any layout. Each of its fields takes other bits of the number.
+    pub fn of_bits(bits: u64) -> Layout {
+        let near =
+            |shift: u32| [Near::None, Near::One, Near::Majority, Near::All][(bits >> shift & 3) as usize];
+        Layout {
+            requests: near(0),
+            answers: near(2),
+            rivals: near(4),
+            is_data_near_holder: bits >> 6 & 1 == 1,
+            are_servers_near_each_other: bits >> 7 & 1 == 1,
+        }
+    }
+
+    /// The links of this plan that are not fast, each with this latency.
+    pub fn slow_links(self, plan: &Plan, latency: Span) -> Vec<Link> {
+        let servers = Vec::from_iter(server_machines(plan));
+        let far = |near: Near| servers.iter().copied().skip(near.count(servers.len()));
+        let (holder, rivals) = plan.clients.split_first().expect("a plan has a client");
+        let holder = holder.name.as_str();
+        let mut pairs = Vec::from_iter(far(self.requests).map(|server| (holder, server)));
+        pairs.extend(far(self.answers).map(|server| (server, holder)));
+        for rival in rivals.iter().map(|it| it.name.as_str()) {
+            pairs.extend(far(self.rivals).flat_map(|server| [(rival, server), (server, rival)]));
+        }
+        if !self.is_data_near_holder {
+            let sites = plan.machines.iter().filter(|it| it.role == "resource").map(|it| it.name.as_str());
+            pairs.extend(sites.flat_map(|site| [(holder, site), (site, holder)]));
+        }
+        if !self.are_servers_near_each_other {
+            let all = servers.iter().flat_map(|from| servers.iter().map(move |to| (*from, *to)));
+            pairs.extend(all.filter(|(from, to)| from != to));
+        }
+        pairs
+            .into_iter()
+            .map(|(from, to)| Link { from: from.to_owned(), to: to.to_owned(), latency })
+            .collect()
+    }
+}
+
+impl Near {
+    fn count(self, servers: usize) -> usize {
+        match self {
+            Near::None => 0,
+            Near::One => 1,
+            Near::Majority => servers / 2 + 1,
+            Near::All => servers,
+        }
+    }
+}

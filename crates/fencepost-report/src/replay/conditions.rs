@@ -1,0 +1,43 @@
+//! Describes the conditions of a run that are no faults, but on which its times depend.
+
+use crate::formatting::{distinct, in_words, list};
+use fencepost_model::{Link, Plan};
+
+pub(super) fn sentences(plan: &Plan) -> Vec<String> {
+    let links = &plan.network.links;
+    let of_latency = |latency| {
+        let same = Vec::from_iter(links.iter().filter(|link| link.latency == latency));
+        format!("Messages took {} {}.", in_words(latency), ways(&same))
+    };
+    let mut all = Vec::from_iter(distinct(links.iter().map(|link| link.latency)).into_iter().map(of_latency));
+    all.extend(plan.workload.first_work_ends.map(|end| {
+        format!("The first holder worked until {}, which stands for a queue of clients.", in_words(end))
+    }));
+    all
+}
+
+/// Such as `from c1 to node-2 and resource; from resource to c1`.
+fn ways(links: &[&Link]) -> String {
+    let receivers = |sender: &str| list(links.iter().filter(|it| it.from == sender).map(|it| &it.to));
+    let senders = distinct(links.iter().map(|link| link.from.as_str()));
+    let way = |to: String| {
+        let from = list(senders.iter().filter(|sender| receivers(sender) == to));
+        format!("from {from} to {to}")
+    };
+    let all = distinct(senders.iter().map(|sender| receivers(sender)));
+    Vec::from_iter(all.into_iter().map(way)).join("; ")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use fencepost_model::Span;
+
+    #[test]
+    fn senders_with_the_same_receivers_are_named_together() {
+        let link = |(from, to): (&str, &str)| Link { from: from.into(), to: to.into(), latency: Span::ZERO };
+        let links = [("node-1", "c1"), ("c1", "node-2"), ("c1", "resource"), ("resource", "c1")].map(link);
+        let expected = "from node-1 and resource to c1; from c1 to node-2 and resource";
+        assert_eq!(ways(&Vec::from_iter(&links)), expected);
+    }
+}
