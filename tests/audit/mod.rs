@@ -7,8 +7,10 @@ mod agreement;
 mod answer;
 mod arithmetic;
 mod compare;
+mod exact_margins;
 mod locks;
 mod plain_runs;
+mod protocols;
 mod regressions;
 mod sessions;
 mod setting;
@@ -28,10 +30,23 @@ const CHECKS: [Check; 3] = [arithmetic::check, plain_runs::check, agreement::che
 /// The seeds from this one on draw `wider_settings`. Smaller seeds draw `settings`.
 const FIRST_WIDE_SEED: u64 = 7;
 
-fn drawn(seed: u64, number: u64) -> Setting {
+fn draw<S: Strategy>(strategy: S, seed: u64, number: u64) -> S::Value {
     let config = Config { rng_seed: RngSeed::Fixed(seed << 32 | number), ..Config::default() };
-    let strategy = if seed < FIRST_WIDE_SEED { settings().boxed() } else { wider_settings().boxed() };
     strategy.new_tree(&mut TestRunner::new(config)).unwrap().current()
+}
+
+/// The first `count` numbers, or those that the environment selects.
+fn numbers(count: u64) -> impl Iterator<Item = u64> {
+    let only = std::env::var("AUDIT_ONLY").ok();
+    let is_named = move |number: &u64| {
+        only.as_ref().is_none_or(|list| list.split(',').any(|it| it == number.to_string()))
+    };
+    (env_number("AUDIT_FROM").unwrap_or(0)..env_number("AUDIT_TO").unwrap_or(count)).filter(is_named)
+}
+
+fn drawn(seed: u64, number: u64) -> Setting {
+    let strategy = if seed < FIRST_WIDE_SEED { settings().boxed() } else { wider_settings().boxed() };
+    draw(strategy, seed, number)
 }
 
 fn flaws(setting: &Setting, checks: &[Check]) -> Vec<(Flaw, String)> {
@@ -46,13 +61,7 @@ fn flaws(setting: &Setting, checks: &[Check]) -> Vec<(Flaw, String)> {
 /// Checks the wanted ones of the first `count` settings.
 fn audit(seed: u64, count: u64, is_wanted: fn(&Setting) -> bool, flaws: fn(&Setting) -> Vec<(Flaw, String)>) {
     let seed = env_number("AUDIT_SEED").unwrap_or(seed);
-    let numbers =
-        Vec::from_iter(env_number("AUDIT_FROM").unwrap_or(0)..env_number("AUDIT_TO").unwrap_or(count));
-    let only = std::env::var("AUDIT_ONLY").ok();
-    let is_named =
-        |number: &u64| only.as_ref().is_none_or(|list| list.split(',').any(|it| it == number.to_string()));
-    let numbers = numbers.into_iter().filter(is_named);
-    let numbers = Vec::from_iter(numbers.filter(|number| is_wanted(&drawn(seed, *number))));
+    let numbers = Vec::from_iter(numbers(count).filter(|number| is_wanted(&drawn(seed, *number))));
     assert!(!numbers.is_empty());
     let all = each_in_parallel(&numbers, threads(None), |number| {
         let setting = drawn(seed, *number);

@@ -45,3 +45,10 @@ fn short_work_can_end_just_before_an_older_session_is_renewed() {
 fn the_lock_delay_of_consul_counts_once() {
     assert_margin("lock = 'consul', settings.ttl = '30s'", "20s", 2.0 * 30.0 + 15.0 - 30.0 / 2.0);
 }
+
+/// Consul's client opens its session before it waits. So even short work can end just before a renewal.
+#[test]
+#[ignore = "needs the gate"]
+fn a_long_wait_uses_up_the_session_of_consul() {
+    assert_margin("lock = 'consul', settings.ttl = '30s'", "500ms", 2.0 * 30.0 + 15.0 - 30.0 / 2.0);
+}

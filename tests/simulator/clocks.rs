@@ -57,6 +57,16 @@ fn a_drift_ends_after_its_duration() {
     assert!(run.has_line("c1: mono +2s"));
 }
 
+#[test]
+fn an_opposed_drift_moves_all_other_clocks_the_other_way_until_it_ends() {
+    let wakes = |opposed: bool| {
+        let drift =
+            format!("drift = {{ who = 'resource', ppm = '-500000ppm', hold = '1s', opposed = {opposed} }}");
+        wake_up_time(&sleeper("3s").fault(&format!("at = '500ms'\n{drift}")).run())
+    };
+    assert_eq!([false, true].map(wakes), [Instant(3_000_000_000), Instant(2_500_000_000)]);
+}
+
 /// While two clock drifts overlap, the newer one applies, and the older one resumes afterwards. In four
 /// successive seconds, the clock here advances by 1 s, 1.5 s, 0.5 s and 1.5 s.
 #[test]

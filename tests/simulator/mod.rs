@@ -9,6 +9,7 @@ mod contact;
 pub mod determinism;
 mod faults;
 mod idle;
+mod latencies;
 mod links;
 mod provider;
 mod restarts;

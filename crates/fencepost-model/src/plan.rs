@@ -120,6 +120,9 @@ pub struct Link {
     pub from: String,
     pub to: String,
     pub latency: Span,
+    /// The time from which it has that latency; `None` if it has it from the start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<Span>,
 }
 
 impl NetworkPlan {

@@ -54,7 +54,8 @@ fn pattern_text(axis: Axis, shape: &ThresholdPattern) -> String {
     match shape {
         ThresholdPattern::Untried => "not tried: this lock has no such thing".to_owned(),
         ThresholdPattern::Unclear => {
-            "unclear: no rival waited, a run had no verdict, or it was stopped".to_owned()
+            "unclear: the threshold still moved, no rival waited, a run had no verdict, or it was stopped"
+                .to_owned()
         }
         ThresholdPattern::Safe => "safe at every value that was tried".to_owned(),
         ThresholdPattern::Broken => "breaks, and no value is known to be safe".to_owned(),

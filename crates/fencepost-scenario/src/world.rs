@@ -43,7 +43,8 @@ fn links(network: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> 
             ["from", "to"].map(|key| targets.machine(&section.required_word(key, errors)?, errors));
         section.require("latency", errors)?;
         let latency = section.span("latency", errors)?;
-        Some(Link { from: from?, to: to?, latency })
+        let since = section.span("since", errors);
+        Some(Link { from: from?, to: to?, latency, since })
     };
     Some(items.iter().filter_map(link).collect())
 }

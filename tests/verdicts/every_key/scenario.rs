@@ -59,6 +59,10 @@ fn place(table: &str, base: &Table) -> (String, Table) {
         "the top of the file" => (String::new(), base.clone()),
         "variant.NAME" => ("variant.it.".to_owned(), base.clone()),
         "a distribution" => ("workload.hold.".to_owned(), base.clone()),
+        "network.links" => {
+            let link = "[{ from = 'c1', to = 'resource', latency = '50ms' }]";
+            ("network.links.".to_owned(), with(base, "network.links", link))
+        }
         "fault" => ("fault.".to_owned(), timed("at = '1s'")),
         "on" => ("fault.on.".to_owned(), timed("on = { event = 'acquired' }")),
         "at-point" => ("fault.at-point.".to_owned(), timed("at-point = { kind = 'send' }")),
@@ -115,8 +119,12 @@ fn values(path: &str) -> [&'static str; 2] {
         (_, "only") => ["['it']", "['other']"],
         (_, "servers") => ["", "['node-1']"],
         (_, "lock-name" | "identity") => ["", "'other'"],
-        (_, "demote" | "raise-tokens" | "full") => ["false", "true"],
+        (_, "demote" | "raise-tokens" | "full" | "opposed") => ["false", "true"],
         (_, "who") if is_about_files(path) || is_about_servers(path) => ["'node-1'", "'node-2'"],
+        ("network.links", _) => ["", "[{ from = 'c1', to = 'resource', latency = '50ms' }]"],
+        ("network.links.from", _) => ["'c1'", "'c2'"],
+        ("network.links.to", _) => ["'redis'", "'resource'"],
+        ("workload.first-work-ends", _) => ["", "'3s'"],
         ("workload.lock", _) => ["'a'", "'b'"],
         ("workload.locks" | "workload.takes", _) => ["", "['a', 'b']"],
         ("variant.it.workload", _) => ["", "{ hold = '7ms' }"],

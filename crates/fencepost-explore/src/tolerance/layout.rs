@@ -77,11 +77,20 @@ impl Layout {
             let all = servers.iter().flat_map(|from| servers.iter().map(move |to| (*from, *to)));
             pairs.extend(all.filter(|(from, to)| from != to));
         }
-        pairs
-            .into_iter()
-            .map(|(from, to)| Link { from: from.to_owned(), to: to.to_owned(), latency })
-            .collect()
+        links(pairs, latency, None)
     }
+}
+
+/// All links of a client that has got the lock at this time, each with this latency from then on.
+pub(super) fn links_once_held(plan: &Plan, holder: &str, granted: Span, latency: Span) -> Vec<Link> {
+    let others = plan.machines.iter().filter(|it| it.role != "client").map(|it| it.name.as_str());
+    let pairs = others.flat_map(|other| [(holder, other), (other, holder)]);
+    links(pairs.collect(), latency, Some(granted))
+}
+
+fn links(pairs: Vec<(&str, &str)>, latency: Span, since: Option<Span>) -> Vec<Link> {
+    let link = |(from, to): (&str, &str)| Link { from: from.to_owned(), to: to.to_owned(), latency, since };
+    pairs.into_iter().map(link).collect()
 }
 
 impl Near {

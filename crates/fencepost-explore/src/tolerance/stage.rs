@@ -2,7 +2,7 @@
 
 use super::ends::exchange;
 use super::faults::{duration, is_crash};
-use super::layout::Layout;
+use super::layout::{Layout, links_once_held};
 use crate::search::{SearchTarget, names_any_client};
 use fencepost_model::{Distribution, Fault, Link, Placement, Plan, PlannedFault, Span};
 use std::collections::BTreeSet;
@@ -39,6 +39,10 @@ pub(super) enum Speed {
     Drawn,
     /// Some links are slowest. The others and the disks are fastest.
     ByLink(Layout),
+    /// The holder's links become slowest once it has the lock. All else is uneven, or fastest.
+    SlowOnceHeld {
+        is_uneven: bool,
+    },
 }
 
 pub(super) struct Stage {
@@ -149,6 +153,14 @@ impl Stage {
         is_slowest && *written != Speed::Uneven.of(written) || self.has_slowed_links(plan)
     }
 
+    /// Gives all links of a holder the longest latency from its grant on.
+    pub fn slow_down(&self, plan: &mut Plan, holder: &str, granted: Span) {
+        let latency = &self.written.network.latency;
+        if latency.min() < latency.max() {
+            add_links(plan, links_once_held(plan, holder, granted, latency.max()));
+        }
+    }
+
     pub fn has_slowed_links(&self, plan: &Plan) -> bool {
         plan.network.links.len() > self.written.network.links.len()
     }
@@ -179,18 +191,13 @@ impl Stage {
 }
 
 impl Speed {
-    /// The links that the scenario gives a latency keep it.
+    /// The links of `SlowOnceHeld` are left to [`Stage::slow_down`], because only a run shows who holds the lock when.
     pub fn apply_to(self, plan: &mut Plan) {
         let latency = &plan.network.latency;
         if let Speed::ByLink(layout) = self
             && latency.min() < latency.max()
         {
-            let is_written = |link: &Link| {
-                plan.network.links.iter().any(|it| (&it.from, &it.to) == (&link.from, &link.to))
-            };
-            let mut links = layout.slow_links(plan, latency.max());
-            links.retain(|link| !is_written(link));
-            plan.network.links.extend(links);
+            add_links(plan, layout.slow_links(plan, latency.max()));
         }
         plan.network.latency = self.of(&plan.network.latency);
         plan.disk.sync = self.of(&plan.disk.sync);
@@ -198,14 +205,22 @@ impl Speed {
 
     fn of(self, times: &Distribution) -> Distribution {
         match self {
+            Speed::SlowOnceHeld { is_uneven: true } => Speed::Uneven.of(times),
             Speed::Uneven if times.min() < times.max() => Distribution::uniform(times.min(), times.max()),
             Speed::Drawn | Speed::Uneven => times.clone(),
             Speed::Slowest => Distribution::constant(times.max()),
-            Speed::Fastest | Speed::ByLink(_) => {
+            Speed::Fastest | Speed::ByLink(_) | Speed::SlowOnceHeld { is_uneven: false } => {
                 Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max()))
             }
         }
     }
+}
+
+/// The links that the scenario gives a latency keep it.
+fn add_links(plan: &mut Plan, mut links: Vec<Link>) {
+    let written = &plan.network.links;
+    links.retain(|link| written.iter().all(|it| (&it.from, &it.to) != (&link.from, &link.to)));
+    plan.network.links.extend(links);
 }
 
 /// Lets clients stay away for longer, if they never leave and their work is a tiny part of the run. Otherwise nearly all

@@ -251,15 +251,16 @@ impl Tenure {
     }
 }
 
-/// A tenure for each corner of the layouts, if that has links of its own and lets the slowed client get the lock.
+/// A tenure for each corner of the layouts, if that has links of its own and lets the slowed client get the lock. A holder
+/// that renews also meets a network on which it would not have got the lock.
 fn slowed_holders(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
+    let once_held = runner.target.variant.renewal().map(|_| Speed::SlowOnceHeld { is_uneven: false });
     let mut all: Vec<Tenure> = Vec::new();
-    for layout in Layout::CORNERS {
+    for speed in Layout::CORNERS.map(Speed::ByLink).into_iter().chain(once_held) {
         if runner.is_over() {
             break;
         }
-        let recipe = Recipe { speed: Speed::ByLink(layout), work: Work::Longest, rivals: Rivals::Latecomer };
-        let tenure = record(runner, 0, recipe)?;
+        let tenure = record(runner, 0, Recipe { speed, work: Work::Longest, rivals: Rivals::Latecomer })?;
         let plan = &tenure.world.plan;
         let is_new = all.iter().all(|it| it.world.plan.network != plan.network);
         let is_slowed = runner.stage.has_slowed_links(plan) && tenure.client == plan.clients[0].name;
@@ -279,7 +280,8 @@ pub(super) fn further_tenure(
     // A slow network gives the longest overrun, but a rival needs a fast one to use it.
     let by_link = Speed::ByLink(Layout::of_bits(digest(number)));
     let speeds = [speed, Speed::Uneven, Speed::Drawn, Speed::Fastest, speed, Speed::Uneven, Speed::Drawn];
-    let speeds = [&speeds[..], &[by_link, Speed::Uneven, Speed::Drawn, by_link]].concat();
+    let once_held = Speed::SlowOnceHeld { is_uneven: true };
+    let speeds = [&speeds[..], &[by_link, once_held, Speed::Drawn, by_link]].concat();
     let speed = speeds[number as usize % speeds.len()];
     let casts = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd, Rivals::Latecomer, rivals];
     let rivals = casts[number as usize % casts.len()];
@@ -305,7 +307,7 @@ pub(super) fn tenure_with_luck(
     Ok(runner.further_tenures.get(&key).cloned())
 }
 
-/// Records one run. Returns its first tenure or, if it has several before the last rival, the weakest later one.
+/// Records one run, and returns the tenure in it that faults strike.
 fn record(runner: &mut Runner<'_>, seed: u64, recipe: Recipe) -> Result<Tenure, String> {
     record_with_run(runner, seed, recipe).map(|(tenure, _)| tenure)
 }
@@ -317,21 +319,22 @@ pub(super) fn record_with_run(
 ) -> Result<(Tenure, RunResult), String> {
     let (world, fixed) = draw_world(runner, seed, Recipe { speed, work, rivals });
     let mut world = Arc::new(world);
-    let faults = fixed.iter().map(|fault| fault.sized(fault.range(Sizes::Written).1)).collect();
-    let run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
+    let faults = Vec::from_iter(fixed.iter().map(|fault| fault.sized(fault.range(Sizes::Written).1)));
+    let mut run = runner.record(&Candidate::unaimed(world.clone(), faults.clone()))?;
+    let mut turns = Turn::all_in(&run);
+    let mut index = struck_turn(runner, &world, &run, &turns, rivals);
+    if let Speed::SlowOnceHeld { .. } = speed {
+        let (holder, granted) = (turns[index].client(&run), turns[index].granted.since(Instant::START));
+        world = Arc::new(world.changed(|plan| runner.stage.slow_down(plan, holder, granted)));
+        run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
+        turns = Turn::all_in(&run);
+        index = index.min(turns.len() - 1);
+    }
     let arrived = world.plan.workload.last_arrives.filter(|_| rivals == Rivals::Latecomer);
     if let Some(latecomer) = arrived.and_then(|arrived| Latecomer::of(&run, arrived)) {
         world = Arc::new(world.with_latecomer(latecomer));
     }
-    let turns = Turn::all_in(&run);
-    let with_rival = turns.len().saturating_sub(1).min(rivals.tenures() as usize);
-    let numbered = |index: usize| (index, Tenure::of(runner, &world, &run, &turns[index]));
-    let later = match rivals {
-        Rivals::Returning(_) => turns.len() / 2..turns.len() - 1,
-        _ => 1..with_rival,
-    };
-    let weakest = later.map(numbered).min_by_key(|(_, it)| (!it.shape.is_named, it.weakness()));
-    let (index, mut tenure) = weakest.unwrap_or_else(|| numbered(0));
+    let mut tenure = Tenure::of(runner, &world, &run, &turns[index]);
     let is_later = index > 0;
     tenure.starts = turns[index].starts(&run);
     tenure.usual.extend(kinds_in(&run));
@@ -344,6 +347,26 @@ pub(super) fn record_with_run(
     }
     let speed = if speed == Speed::Drawn { Speed::Uneven } else { speed };
     Ok((Tenure { fixed, shape: Shape { speed, work, is_later, ..tenure.shape }, ..tenure }, run))
+}
+
+/// The index of the first turn or, if there are several before the last rival's, of the weakest later one.
+fn struck_turn(
+    runner: &Runner<'_>,
+    world: &Arc<World>,
+    run: &RunResult,
+    turns: &[Turn],
+    rivals: Rivals,
+) -> usize {
+    let with_rival = turns.len().saturating_sub(1).min(rivals.tenures() as usize);
+    let later = match rivals {
+        Rivals::Returning(_) => turns.len() / 2..turns.len() - 1,
+        _ => 1..with_rival,
+    };
+    let rank = |index: &usize| {
+        let tenure = Tenure::of(runner, world, run, &turns[*index]);
+        (!tenure.shape.is_named, tenure.weakness())
+    };
+    later.min_by_key(rank).unwrap_or(0)
 }
 
 /// Draws a duel. Of several seeds, it has the one whose clocks are most wrong.

@@ -97,7 +97,9 @@ pub(crate) fn plain(margin: &StoredMargin) -> Option<String> {
     let plural = if noun.ends_with("sh") { "es" } else { "s" };
     let faults = if margin.times > 1 { format!("{} {noun}{plural}", margin.times) } else { noun.to_owned() };
     Some(match margin.safe {
-        None if margin.approximate => format!("{faults} of {}", size(margin, margin.breaks.unwrap_or(0))),
+        None if margin.approximate => {
+            format!("{faults} of {}", plain_size(margin, margin.breaks.unwrap_or(0)))
+        }
         None => format!("any {faults}"),
         Some(safe) => {
             let side = if is_upper_limit { '>' } else { '<' };

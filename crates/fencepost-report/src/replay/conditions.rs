@@ -1,15 +1,18 @@
 //! Describes the conditions of a run that are no faults, but on which its times depend.
 
 use crate::formatting::{distinct, in_words, list};
-use fencepost_model::{Link, Plan};
+use fencepost_model::{Link, Plan, Span};
 
 pub(super) fn sentences(plan: &Plan) -> Vec<String> {
     let links = &plan.network.links;
-    let of_latency = |latency| {
-        let same = Vec::from_iter(links.iter().filter(|link| link.latency == latency));
-        format!("Messages took {} {}.", in_words(latency), ways(&same))
+    let period = |link: &Link| (link.since, link.latency);
+    let of_period = |(since, latency): (Option<Span>, Span)| {
+        let same = Vec::from_iter(links.iter().filter(|link| period(link) == (since, latency)));
+        let subject =
+            since.map_or("Messages".to_owned(), |time| format!("After {}, messages", in_words(time)));
+        format!("{subject} took {} {}.", in_words(latency), ways(&same))
     };
-    let mut all = Vec::from_iter(distinct(links.iter().map(|link| link.latency)).into_iter().map(of_latency));
+    let mut all = Vec::from_iter(distinct(links.iter().map(period)).into_iter().map(of_period));
     all.extend(plan.workload.first_work_ends.map(|end| {
         format!("The first holder worked until {}, which stands for a queue of clients.", in_words(end))
     }));
@@ -31,11 +34,15 @@ fn ways(links: &[&Link]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_model::Span;
 
     #[test]
     fn senders_with_the_same_receivers_are_named_together() {
-        let link = |(from, to): (&str, &str)| Link { from: from.into(), to: to.into(), latency: Span::ZERO };
+        let link = |(from, to): (&str, &str)| Link {
+            from: from.into(),
+            to: to.into(),
+            latency: Span::ZERO,
+            since: None,
+        };
         let links = [("node-1", "c1"), ("c1", "node-2"), ("c1", "resource"), ("resource", "c1")].map(link);
         let expected = "from node-1 and resource to c1; from c1 to node-2 and resource";
         assert_eq!(ways(&Vec::from_iter(&links)), expected);

@@ -109,6 +109,7 @@ pub const LINK: TableSpec = TableSpec {
         key("from", Word(WordKind::Name), REQUIRED, "the sender, such as `c1`, `node-2` or `resource`"),
         key("to", Word(WordKind::Name), REQUIRED, "the receiver"),
         key("latency", ANY_TIME, REQUIRED, "the time that each message takes"),
+        key("since", ANY_TIME, ABSENT, "the time from which it has this latency, if not from the start"),
     ],
 };
 

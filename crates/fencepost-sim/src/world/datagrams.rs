@@ -38,7 +38,7 @@ impl WorldState {
 
     fn schedule_datagram(&mut self, datagram: Datagram, origin: Origin, delay: Span) {
         let rank = self.draws.draw(DrawPurpose::Latency, origin, datagram.cause.n);
-        let of_link = self.latencies.between(datagram.source, datagram.target);
+        let of_link = self.latencies.between(datagram.source, datagram.target, self.now);
         let arrival = self.now + of_link.unwrap_or_else(|| self.plan.network.latency.quantile(rank)) + delay;
         self.network.bytes += u64::from(datagram.body.bytes);
         let slot = self.network.datagrams.insert(datagram) as u32;
