@@ -120,15 +120,20 @@ impl Design {
     fn oldest_lease(&self) -> f64 {
         let Some(renew) = self.renew else { return self.tenure() };
         let renewed = match self.protocol {
-            // Every renewal can time out. Then the holder relies on the lease until its deadline.
-            Protocol::Redlock if 2.0 * self.latency > NODE_TIMEOUT => {
-                self.lease * (1.0 - DRIFT_ALLOWANCE) - self.fast()
-            }
             // Only the second phase of a renewal is a new version.
             Protocol::Quorum => self.grant() + renew + 2.0 * self.latency + SLOW_SYNC,
             _ => self.grant() + renew,
         };
-        self.tenure().min(renewed)
+        self.tenure().min(renewed).max(self.age_without_answers(renew))
+    }
+
+    /// The age that a lease of Redlock reaches if every renewal times out. The first still extends it, over an open
+    /// connection. The holder relies on it until its own deadline.
+    fn age_without_answers(&self, renew: f64) -> f64 {
+        let can_time_out = self.protocol == Protocol::Redlock && 2.0 * self.latency > NODE_TIMEOUT;
+        let holds = self.tenure().min(self.lease * (1.0 - DRIFT_ALLOWANCE));
+        let extended = 2.0 * self.fast() + renew + self.fast().max(NODE_TIMEOUT - self.latency);
+        if can_time_out { holds - extended } else { 0.0 }
     }
 
     /// The time for which a rival respects a lease.

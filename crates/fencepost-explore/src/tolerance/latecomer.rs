@@ -23,9 +23,8 @@ pub(super) struct Latecomer {
 }
 
 impl Latecomer {
-    /// In `run`, the last client has arrived after the first tenure. `None` if it did not get the lock.
-    pub fn of(run: &RunResult, arrived: Span) -> Option<Latecomer> {
-        let [holder, rival, ..] = Turn::all_in(run)[..] else { return None };
+    /// In `run`, the last client has arrived after the holder's turn, and `rival` is its own.
+    pub fn of(run: &RunResult, holder: Turn, rival: Turn, arrived: Span) -> Latecomer {
         let accesses = |turn: Turn| {
             let accepted = run.history.iter().filter_map(|event| Some((event.at, event.accepted()?)));
             accepted
@@ -36,7 +35,10 @@ impl Latecomer {
         let last_write = last_write.map_or(holder.released, |(at, _)| at);
         let has_read = accesses(rival).next().map_or(rival.granted, |(at, _)| at);
         let needs = |until: Instant| until.since(Instant::START + arrived) + JUST;
-        let is_grant = |event: &&Event| matches!(event.kind, EventKind::Tenure(TenureEvent::Granted { tenure, .. }) if tenure == holder.tenure);
+        let is_grant = |event: &&Event| match event.kind {
+            EventKind::Tenure(TenureEvent::Granted { tenure, .. }) => tenure == holder.tenure,
+            _ => false,
+        };
         let granted = run.history.iter().find(is_grant).map_or(holder.granted, |event| event.at);
         let is_request = |place: &&FaultPlace| match &place.what {
             FaultPlaceKind::Point { kind: PointKind::Deliver, process, owner, .. } => {
@@ -47,12 +49,12 @@ impl Latecomer {
         };
         let reaches_server =
             run.places.iter().find(is_request).map_or(Span::ZERO, |it| it.at.since(Instant::START + arrived));
-        Some(Latecomer {
+        Latecomer {
             finds_lease: granted.since(Instant::START).saturating_sub(reaches_server) + JUST,
             last_write: last_write.since(Instant::START),
             gets_lock: needs(rival.granted),
             reads: needs(has_read),
-        })
+        }
     }
 
     /// It comes just in time to read before the holder writes, if no fault delays that write further than to its own end.
@@ -63,7 +65,8 @@ impl Latecomer {
     }
 
     /// The arrivals that are just in time for the overruns of an earlier run, each with the harm that it may do.
-    /// Then it comes at the grant, because the rivals of some locks count the lease from when they first see it.
+    /// Then it comes just after and just before the grant, because the rivals of some locks count the lease from when they
+    /// first see it.
     pub fn arrivals_for(self, overruns: Overruns, plan: &Plan, began: Option<Instant>) -> Vec<(Harm, Span)> {
         let all =
             [(Harm::Data, overruns.write, self.reads), (Harm::Exclusion, overruns.belief, self.gets_lock)];
@@ -71,7 +74,8 @@ impl Latecomer {
             Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
         };
         let just_in_time = all.into_iter().filter_map(arrival);
-        let at_grant = just_in_time.clone().map(|(harm, _)| (harm, self.finds_lease));
+        let around_grant = [self.finds_lease, self.finds_lease.saturating_sub(JUST + JUST).max(JUST)];
+        let at_grant = just_in_time.clone().flat_map(|(harm, _)| around_grant.map(|time| (harm, time)));
         just_in_time.chain(at_grant).collect()
     }
 }

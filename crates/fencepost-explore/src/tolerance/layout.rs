@@ -4,6 +4,9 @@
 use crate::axis::server_machines;
 use fencepost_model::{Link, Plan, Span};
 
+/// The latency of a rival that splits the votes, in millionths of the longest.
+const RACER_LATENCY: u64 = 950_000;
+
 /// The servers to which a kind of link is fast. They are the first ones of the plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Near {
@@ -24,6 +27,9 @@ pub(super) struct Layout {
     rivals: Near,
     is_data_near_holder: bool,
     are_servers_near_each_other: bool,
+    /// Whether the first of several rivals is nearly as slow as the holder's slow links. It then loses the holder's near
+    /// servers, and wins the others.
+    pub splits_votes: bool,
 }
 
 impl Layout {
@@ -34,16 +40,20 @@ impl Layout {
         rivals: Near::All,
         is_data_near_holder: false,
         are_servers_near_each_other: true,
+        splits_votes: false,
     };
     /// A majority grants the lease at once. So the holder gets it despite a short time-out, but may wait for the others.
     const LATE_MINORITY: Layout =
         Layout { requests: Near::Majority, answers: Near::Majority, ..Layout::LATE_ANSWERS };
+    /// The same, but a rival takes the other servers first. So the holder has a bare majority.
+    const BARE_MAJORITY: Layout = Layout { splits_votes: true, ..Layout::LATE_MINORITY };
     /// A rival can see the lease on one server before the holder's request has reached the others.
     const LATE_REQUESTS: Layout =
         Layout { requests: Near::One, rivals: Near::Majority, ..Layout::LATE_ANSWERS };
 
     /// The layouts that are enumerated. The attack draws all others.
-    pub const CORNERS: [Layout; 3] = [Layout::LATE_ANSWERS, Layout::LATE_MINORITY, Layout::LATE_REQUESTS];
+    pub const CORNERS: [Layout; 4] =
+        [Layout::LATE_ANSWERS, Layout::LATE_MINORITY, Layout::BARE_MAJORITY, Layout::LATE_REQUESTS];
 
     /// Any layout. Each of its fields takes other bits of the number.
     pub fn of_bits(bits: u64) -> Layout {
@@ -55,6 +65,7 @@ impl Layout {
             rivals: near(4),
             is_data_near_holder: bits >> 6 & 1 == 1,
             are_servers_near_each_other: bits >> 7 & 1 == 1,
+            splits_votes: bits >> 8 & 1 == 1,
         }
     }
 
@@ -64,6 +75,7 @@ impl Layout {
         let far = |near: Near| servers.iter().copied().skip(near.count(servers.len()));
         let (holder, rivals) = plan.clients.split_first().expect("a plan has a client");
         let holder = holder.name.as_str();
+        let (racers, rivals) = rivals.split_at(usize::from(self.splits_votes && rivals.len() > 1));
         let mut pairs = Vec::from_iter(far(self.requests).map(|server| (holder, server)));
         pairs.extend(far(self.answers).map(|server| (server, holder)));
         for rival in rivals.iter().map(|it| it.name.as_str()) {
@@ -77,7 +89,12 @@ impl Layout {
             let all = servers.iter().flat_map(|from| servers.iter().map(move |to| (*from, *to)));
             pairs.extend(all.filter(|(from, to)| from != to));
         }
-        links(pairs, latency, None)
+        let mut all = links(pairs, latency, None);
+        for racer in racers.iter().map(|it| it.name.as_str()) {
+            let pairs = servers.iter().flat_map(|server| [(racer, *server), (*server, racer)]);
+            all.extend(links(pairs.collect(), latency.millionths(RACER_LATENCY), None));
+        }
+        all
     }
 }
 

@@ -39,10 +39,8 @@ pub(super) enum Speed {
     Drawn,
     /// Some links are slowest. The others and the disks are fastest.
     ByLink(Layout),
-    /// The holder's links become slowest once it has the lock. All else is uneven, or fastest.
-    SlowOnceHeld {
-        is_uneven: bool,
-    },
+    /// The holder's links become slowest once it has the lock. All else is fastest.
+    SlowOnceHeld,
 }
 
 pub(super) struct Stage {
@@ -205,11 +203,10 @@ impl Speed {
 
     fn of(self, times: &Distribution) -> Distribution {
         match self {
-            Speed::SlowOnceHeld { is_uneven: true } => Speed::Uneven.of(times),
             Speed::Uneven if times.min() < times.max() => Distribution::uniform(times.min(), times.max()),
             Speed::Drawn | Speed::Uneven => times.clone(),
             Speed::Slowest => Distribution::constant(times.max()),
-            Speed::Fastest | Speed::ByLink(_) | Speed::SlowOnceHeld { is_uneven: false } => {
+            Speed::Fastest | Speed::ByLink(_) | Speed::SlowOnceHeld => {
                 Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max()))
             }
         }

@@ -41,7 +41,8 @@ pub(super) enum Work {
 pub(super) enum Rivals {
     /// All ask at once. There are this many tenures before the last rival's.
     Racing(u32),
-    Latecomer,
+    /// The last client asks at the worst moment. In the recorded run, it comes after this many tenures.
+    Latecomer(u32),
     /// Two clients have two tenures each, and stay away for this long in between.
     Returning(Span),
     /// All ask at once, and the first holder works until this time. It stands for a queue ahead of the second.
@@ -53,8 +54,7 @@ pub(super) enum Rivals {
 impl Rivals {
     fn tenures(self) -> u32 {
         match self {
-            Rivals::Racing(tenures) => tenures,
-            Rivals::Latecomer => 1,
+            Rivals::Racing(tenures) | Rivals::Latecomer(tenures) => tenures,
             Rivals::Waiting(_) => 2,
             Rivals::Returning(_) | Rivals::Crowd => 3,
         }
@@ -70,10 +70,10 @@ pub(super) struct Recipe {
 }
 
 const RUNS: [(Speed, Work, Rivals); 16] = [
-    (Speed::Fastest, Work::Longest, Rivals::Latecomer),
+    (Speed::Fastest, Work::Longest, Rivals::Latecomer(1)),
     (Speed::Slowest, Work::Longest, Rivals::Racing(1)),
     (Speed::Uneven, Work::Longest, Rivals::Racing(1)),
-    (Speed::Slowest, Work::Longest, Rivals::Latecomer),
+    (Speed::Slowest, Work::Longest, Rivals::Latecomer(1)),
     (Speed::Fastest, Work::Longest, Rivals::Racing(1)),
     (Speed::Uneven, Work::Longest, Rivals::Racing(1)),
     (Speed::Uneven, Work::Longest, Rivals::Racing(1)),
@@ -254,13 +254,18 @@ impl Tenure {
 /// A tenure for each corner of the layouts, if that has links of its own and lets the slowed client get the lock. A holder
 /// that renews also meets a network on which it would not have got the lock.
 fn slowed_holders(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
-    let once_held = runner.target.variant.renewal().map(|_| Speed::SlowOnceHeld { is_uneven: false });
+    let once_held = runner.target.variant.renewal().map(|_| Speed::SlowOnceHeld);
     let mut all: Vec<Tenure> = Vec::new();
     for speed in Layout::CORNERS.map(Speed::ByLink).into_iter().chain(once_held) {
         if runner.is_over() {
             break;
         }
-        let tenure = record(runner, 0, Recipe { speed, work: Work::Longest, rivals: Rivals::Latecomer })?;
+        let splits_votes = matches!(speed, Speed::ByLink(layout) if layout.splits_votes);
+        if splits_votes && runner.target.variant.server_count() < 2 {
+            continue;
+        }
+        let rivals = Rivals::Latecomer(if splits_votes { 2 } else { 1 });
+        let tenure = record(runner, 0, Recipe { speed, work: Work::Longest, rivals })?;
         let plan = &tenure.world.plan;
         let is_new = all.iter().all(|it| it.world.plan.network != plan.network);
         let is_slowed = runner.stage.has_slowed_links(plan) && tenure.client == plan.clients[0].name;
@@ -280,10 +285,9 @@ pub(super) fn further_tenure(
     // A slow network gives the longest overrun, but a rival needs a fast one to use it.
     let by_link = Speed::ByLink(Layout::of_bits(digest(number)));
     let speeds = [speed, Speed::Uneven, Speed::Drawn, Speed::Fastest, speed, Speed::Uneven, Speed::Drawn];
-    let once_held = Speed::SlowOnceHeld { is_uneven: true };
-    let speeds = [&speeds[..], &[by_link, once_held, Speed::Drawn, by_link]].concat();
+    let speeds = [&speeds[..], &[by_link, Speed::Uneven, Speed::Drawn, by_link]].concat();
     let speed = speeds[number as usize % speeds.len()];
-    let casts = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd, Rivals::Latecomer, rivals];
+    let casts = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd, Rivals::Latecomer(1), rivals];
     let rivals = casts[number as usize % casts.len()];
     let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
     tenure_with_luck(runner, Recipe { speed, work, rivals }, number)
@@ -323,15 +327,17 @@ pub(super) fn record_with_run(
     let mut run = runner.record(&Candidate::unaimed(world.clone(), faults.clone()))?;
     let mut turns = Turn::all_in(&run);
     let mut index = struck_turn(runner, &world, &run, &turns, rivals);
-    if let Speed::SlowOnceHeld { .. } = speed {
+    if speed == Speed::SlowOnceHeld {
         let (holder, granted) = (turns[index].client(&run), turns[index].granted.since(Instant::START));
         world = Arc::new(world.changed(|plan| runner.stage.slow_down(plan, holder, granted)));
         run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
         turns = Turn::all_in(&run);
         index = index.min(turns.len() - 1);
     }
-    let arrived = world.plan.workload.last_arrives.filter(|_| rivals == Rivals::Latecomer);
-    if let Some(latecomer) = arrived.and_then(|arrived| Latecomer::of(&run, arrived)) {
+    let arrived = world.plan.workload.last_arrives.filter(|_| matches!(rivals, Rivals::Latecomer(_)));
+    let late_turn = turns.get(rivals.tenures() as usize).zip(arrived);
+    if let Some((late_turn, arrived)) = late_turn {
+        let latecomer = Latecomer::of(&run, turns[0], *late_turn, arrived);
         world = Arc::new(world.with_latecomer(latecomer));
     }
     let mut tenure = Tenure::of(runner, &world, &run, &turns[index]);
@@ -360,6 +366,7 @@ fn struck_turn(
     let with_rival = turns.len().saturating_sub(1).min(rivals.tenures() as usize);
     let later = match rivals {
         Rivals::Returning(_) => turns.len() / 2..turns.len() - 1,
+        Rivals::Latecomer(_) => return 0,
         _ => 1..with_rival,
     };
     let rank = |index: &usize| {
@@ -407,8 +414,11 @@ fn draw_world(
         Rivals::Returning(absence) => stage.cast_return(&mut plan, absence),
         _ => stage.cast_duel(&mut plan, rivals.tenures()),
     };
-    if rivals == Rivals::Latecomer && matches!(cast, Cast::Duel { .. }) && plan.clients.len() > 1 {
-        plan.workload.last_arrives = Some(stage.start.min(FIRST_GRANT) + plan.workload.hold.max());
+    if let (Rivals::Latecomer(tenures), Cast::Duel { .. }) = (rivals, cast)
+        && plan.clients.len() > tenures as usize
+    {
+        let tenure = stage.start.min(FIRST_GRANT) + plan.workload.hold.max();
+        plan.workload.last_arrives = Some(tenure.saturating_mul(tenures.into()));
     }
     speed.apply_to(&mut plan);
     let mut world = runner.world(plan, cast);

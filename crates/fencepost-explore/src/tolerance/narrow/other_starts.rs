@@ -4,7 +4,7 @@ use super::{Edge, Narrower};
 use crate::tolerance::candidate::Candidate;
 use crate::tolerance::stage::Speed;
 use crate::tolerance::survey::at_same_step;
-use crate::tolerance::tenures::{Recipe, tenure_with_luck};
+use crate::tolerance::tenures::tenure_with_luck;
 use fencepost_model::FaultKind;
 use std::sync::Arc;
 
@@ -37,17 +37,13 @@ impl Narrower<'_, '_> {
     }
 
     /// The lead's fault in further tenures of each slowed holder. Only the luck of ballots and polls then holds up a rival.
-    /// The lead may need a race for the lock, so a holder is also slowed after such a race.
     fn in_slowed_tenures(&mut self, lead: &Candidate) -> Result<Vec<Candidate>, String> {
         let mut all = Vec::new();
         if lead.aim.is_none() || lead.faults.len() > 1 {
             return Ok(all);
         }
         let recipes = self.tenures.all.iter().filter_map(|tenure| tenure.world.recipe);
-        let by_link = recipes.filter(|it| matches!(it.speed, Speed::ByLink(_)));
-        let race = lead.world.recipe.filter(|it| matches!(it.speed, Speed::Uneven | Speed::Drawn));
-        let after_race = race.map(|it| Recipe { speed: Speed::SlowOnceHeld { is_uneven: true }, ..it });
-        for recipe in by_link.chain(after_race) {
+        for recipe in recipes.filter(|it| matches!(it.speed, Speed::ByLink(_))) {
             for number in 0..LUCKS {
                 let Some(tenure) = tenure_with_luck(self.runner, recipe, number)? else { continue };
                 all.extend(at_same_step(self.runner, &tenure, lead, number as usize, self.question.sizes));
