@@ -8,4 +8,6 @@ mod inputs;
 mod output;
 pub mod scenario_workflow;
 pub mod stopping;
+#[cfg(unix)]
+mod user_files;
 pub mod workflows;

@@ -1,6 +1,7 @@
 //! Tests that time limits and signals end a command in the middle of a run, and keep its findings.
 
 use crate::support::{CommandOutput, TempProject, sleep_millis};
+use std::fs::{self, DirEntry};
 use std::io::{BufRead, BufReader, Read};
 use std::process::{Child, Stdio};
 
@@ -33,7 +34,9 @@ fn output_of(child: Child) -> CommandOutput {
 /// Runs a command, and sends it a signal soon after its supervisor has begun to listen.
 pub fn stopped(project: &TempProject, args: &str, signal: i32) -> CommandOutput {
     let mut child = start(project, args);
-    while !project.path(&format!("fencepost-{}.progress", child.id())).exists() {
+    let progress_file = format!("fencepost-{}-", child.id());
+    let is_progress_file = |file: DirEntry| file.file_name().to_string_lossy().starts_with(&progress_file);
+    while !fs::read_dir(&project.folder).unwrap().flatten().any(is_progress_file) {
         assert!(child.try_wait().unwrap().is_none(), "{}", output_of(child).stderr);
         sleep_millis(5);
     }

@@ -6,6 +6,7 @@ use crate::support::{
 use fencepost::report::StoredTextRenderer;
 use fencepost::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep, pruning};
 use fencepost::{RunEvent, RunRequest, Seeds, Selection, StopFlag, SweepOptions, sweep_and_store};
+use fencepost_sweep::OutputFolder;
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
@@ -146,7 +147,7 @@ fn missing_parts_are_named_with_the_commands_that_run_them() {
     let head = project.read("parts/b/run.json");
     let (begun, _) = head.split_once("\"finished\"").expect("the part was finished");
     project.write("parts/b/run.json", format!("{begun}\"finished\": null\n}}\n"));
-    project.write("parts/b/writing", "1-1");
+    OutputFolder::at(&project.path("parts/b")).write("writing", b"1-1").unwrap();
 
     let text = merge().expect(254, &["2 parts are missing or not finished: 2/3, 3/3"]);
     let commands = text.lines().filter_map(|line| line.strip_prefix("    ")?.split_once(" run "));

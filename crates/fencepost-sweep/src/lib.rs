@@ -12,6 +12,7 @@ mod exit;
 mod guarded_run;
 mod hex;
 pub mod job;
+mod output_folder;
 mod plan_monitor;
 mod refused;
 mod results;
@@ -24,6 +25,7 @@ mod sweep;
 pub mod testing;
 mod text_file;
 mod threads;
+pub mod whole_file;
 
 pub use catalogue::{COMPARISON, Catalogue, EmbeddedScenario, FOUR_LOCKS};
 pub use crowds::{CROWDS, measure_crowd};
@@ -35,6 +37,7 @@ pub use fencepost_scenario::{LockList, nearest};
 pub use guarded_run::{
     MAX_RECORDED_STEPS, SeedRunner, catch_panic, measure_guarded, record_if_short, run_guarded,
 };
+pub use output_folder::OutputFolder;
 pub use plan_monitor::{ActivePlanCall, PlanMonitor};
 pub use refused::Refused;
 pub use results::event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};

@@ -1,40 +1,32 @@
 //! Writes output files completely or not at all. The path `-` stands for standard output.
 
 use crate::output::{print_data, print_stderr};
-use fencepost_sweep::Refused;
-use std::fs::{self, File};
-use std::io::{self, Write};
-use std::path::Path;
+use fencepost_report::page::is_page;
+use fencepost_sweep::{OutputFolder, Refused, whole_file};
+use std::fs;
+use std::io::{self, ErrorKind};
+use std::path::{Path, PathBuf};
+
+/// The name of the page in a folder of results.
+const PAGE: &str = "index.html";
 
 pub(crate) fn is_stdout(path: &Path) -> bool {
     path == Path::new("-")
 }
 
-/// Whether the path is a link, a pipe or a device such as `/dev/null`, which a new file must not replace.
-fn is_special(path: &Path) -> bool {
-    !path.is_dir() && path.symlink_metadata().is_ok_and(|it| !it.is_file())
-}
-
 /// Fails if one of these files cannot be written. Commands call this before they run anything.
 pub(crate) fn check_writable(paths: &[Option<&Path>]) -> Result<(), Refused> {
-    let mut files = paths.iter().flatten().filter(|path| !is_stdout(path) && !is_special(path));
-    files.try_for_each(|path| with_temporary(path, &|_, _| Ok(())))
+    let mut files = paths.iter().flatten().filter(|path| !is_stdout(path));
+    files.try_for_each(|path| whole_file::check_writable(path).map_err(|error| unwritable(path, &error)))
 }
 
-/// Writes a file, so that readers never see partial content.
+/// Writes a file that the user has named.
 pub(crate) fn save(path: &Path, text: &str) -> Result<(), Refused> {
     if is_stdout(path) {
         print_data(text);
         return Ok(());
     }
-    if is_special(path) {
-        return fs::write(path, text).map_err(|error| Refused::unwritable(path, error, "name another file"));
-    }
-    with_temporary(path, &|mut file, temporary| {
-        file.write_all(text.as_bytes())?;
-        file.sync_all()?;
-        fs::rename(temporary, path)
-    })
+    whole_file::replace(path, text.as_bytes()).map_err(|error| unwritable(path, &error))
 }
 
 /// Like [`save`], and prints the file's path after `label`.
@@ -46,30 +38,88 @@ pub(crate) fn save_and_say(label: &str, path: &Path, text: &str) -> Result<(), R
     Ok(())
 }
 
-/// Calls `work` with a new file beside `path`, and deletes that file afterwards.
-fn with_temporary(path: &Path, work: &dyn Fn(File, &Path) -> io::Result<()>) -> Result<(), Refused> {
-    let help = "name a file in an existing folder, or `-` for standard output";
-    let Some(name) = path.file_name().filter(|_| !path.is_dir()) else {
-        return Err(Refused::bad(format!("`{}` is not a file", path.display()), help));
-    };
-    let temporary = path.with_file_name(format!(".{}.{}.tmp", name.display(), std::process::id()));
-    let file = File::create_new(&temporary).map_err(|error| Refused::unwritable(path, error, help))?;
-    let result = work(file, &temporary);
-    // Ignore errors: the temporary file may already have been renamed to its final path.
-    let _ = fs::remove_file(&temporary);
-    let help = "check the free space on the disk, or name another file";
-    result.map_err(|error| Refused::unwritable(path, error, help))
+/// Writes a page to the file that the user has `named`, or else into the folder of its results, if there is one.
+pub(crate) fn save_page(
+    label: &str,
+    named: Option<&Path>,
+    folder: Option<&Path>,
+    page: impl FnOnce() -> Result<String, Refused>,
+) -> Result<(), Refused> {
+    match (named, folder) {
+        (Some(path), _) => save_and_say(label, path, &page()?),
+        (None, Some(folder)) => {
+            let path = folder.join(PAGE);
+            check_replaceable(&path, is_page)?;
+            let page = page()?;
+            OutputFolder::at(folder).list(PAGE, Some(page.as_bytes()))?;
+            save_and_say(label, &path, &page)
+        }
+        (None, None) => Ok(()),
+    }
 }
 
-/// Creates a folder for results. Fails if it has content already.
-pub(crate) fn create_empty(folder: &Path) -> Result<(), Refused> {
-    if fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_some()) {
-        return Err(Refused::bad(
-            format!("`{}` is not empty", folder.display()),
-            "name another folder: nothing is overwritten",
-        ));
+/// Fails if the file exists, unless its text shows that it is an earlier output of fencepost.
+pub(crate) fn check_replaceable(path: &Path, is_own: impl Fn(&str) -> bool) -> Result<(), Refused> {
+    if !path.exists() || fs::read_to_string(path).is_ok_and(|text| is_own(&text)) {
+        return Ok(());
     }
-    fs::create_dir_all(folder).map_err(|error| Refused::unwritable(folder, error, "name another folder"))
+    let message = format!("`{}` exists, and fencepost did not write it", path.display());
+    Err(Refused::bad(message, "move it, or name another place with `--out`"))
+}
+
+/// Writes a file into a working folder such as `.fencepost`, over that of an earlier command. If a user has changed
+/// that one, the new file gets a number. Returns its path.
+pub(crate) fn save_working_file(folder: &Path, name: &Path, text: &str) -> Result<PathBuf, Refused> {
+    let folder = OutputFolder::at(folder);
+    let name = free_name(name, |name| folder.may_write(name) || has_text(&folder.path(name), text));
+    let path = folder.path(&name);
+    if !has_text(&path, text) {
+        folder.write(name, text.as_bytes())?;
+    }
+    Ok(path)
+}
+
+/// Writes a finding, which must not replace another one. If the name is taken, the file gets a number. Returns its path.
+pub(crate) fn save_finding(path: &Path, text: &str) -> io::Result<PathBuf> {
+    let path = free_name(path, |path| path.symlink_metadata().is_err() || has_text(path, text));
+    if !has_text(&path, text) {
+        path.parent().map_or(Ok(()), fs::create_dir_all)?;
+        whole_file::create(&path, text.as_bytes())?;
+    }
+    Ok(path)
+}
+
+/// The first of `a.toml`, `a-2.toml`, `a-3.toml` and so on that is free.
+pub(crate) fn free_name(name: &Path, mut is_free: impl FnMut(&Path) -> bool) -> PathBuf {
+    let stem = name.file_stem().unwrap_or_default().display();
+    let extension = name.extension().unwrap_or_default().display();
+    let numbered = (2..).map(|number| name.with_file_name(format!("{stem}-{number}.{extension}")));
+    [name.to_owned()]
+        .into_iter()
+        .chain(numbered)
+        .find(|name| is_free(name))
+        .expect("the range of numbers is endless")
+}
+
+/// Creates a folder and its parents. Fails if it exists, so the caller may delete it again with all that is in it.
+pub(crate) fn create_new_folder(folder: &Path) -> io::Result<()> {
+    folder.parent().map_or(Ok(()), fs::create_dir_all)?;
+    fs::create_dir(folder)
+}
+
+fn has_text(path: &Path, text: &str) -> bool {
+    fs::read(path).is_ok_and(|there| there == text.as_bytes())
+}
+
+fn unwritable(path: &Path, error: &io::Error) -> Refused {
+    let help = "name a file in an existing folder, or `-` for standard output";
+    match error.kind() {
+        ErrorKind::IsADirectory => Refused::bad(format!("`{}` is not a file", path.display()), help),
+        ErrorKind::StorageFull | ErrorKind::QuotaExceeded | ErrorKind::FileTooLarge => {
+            Refused::unwritable(path, error, "check the free space on the disk, or name another file")
+        }
+        _ => Refused::unwritable(path, error, help),
+    }
 }
 
 #[cfg(test)]

@@ -158,7 +158,9 @@ fn link(name: &str, path: &Path, typed: &[String]) -> Result<(), Refused> {
             return Ok(());
         }
         fs::create_dir_all(LINK_FOLDER)?;
-        let _ = fs::remove_file(&link);
+        if link.is_symlink() {
+            fs::remove_file(&link)?;
+        }
         std::os::unix::fs::symlink(target, &link)
     };
     let help = format!("it lets later commands find `{name}`; a file in `{SYSTEM_FOLDER}` needs no link");

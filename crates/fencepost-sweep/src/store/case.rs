@@ -4,12 +4,11 @@
 use super::files::{CaseHead, STORE_FORMAT, StoredViolation, case_folder};
 use super::read::{CASE_FILE, CASES};
 use super::searches::STORIES;
-use super::write::{Store, cannot_write, json};
+use super::write::{Store, json};
 use crate::{Refused, Replayed};
 use fencepost_check::Rules;
 use fencepost_check::export;
 use fencepost_model::Descriptor;
-use std::fs;
 use std::path::Path;
 use std::sync::Arc;
 
@@ -24,7 +23,7 @@ pub const LANES_FILE: &str = "lanes.svg";
 pub const STORY_FILE: &str = "story.html";
 
 impl Store {
-    /// Stores a run, with its history and story if it was recorded. The folder appears only when it is complete.
+    /// Stores a run, with its history and story if it was recorded. `case.json` comes last, and marks it as complete.
     pub(crate) fn store_case(&self, replayed: &Replayed, descriptor: &Descriptor) -> Result<(), Refused> {
         let case = &replayed.plan.case;
         let name = case_folder(&case.scenario, &case.variant, case.seed);
@@ -44,14 +43,8 @@ impl Store {
 
     fn store_folder(&self, parent: &str, name: &str, files: Vec<(&str, Vec<u8>)>) -> Result<(), Refused> {
         self.check_owner()?;
-        let parent = self.dir.join(parent);
-        let (draft, folder) = (parent.join(format!(".{name}.tmp")), parent.join(name));
-        fs::create_dir_all(&draft).map_err(|error| cannot_write(&draft, &error))?;
-        for (file, bytes) in files {
-            let path = draft.join(file);
-            fs::write(&path, bytes).map_err(|error| cannot_write(&path, &error))?;
-        }
-        fs::rename(&draft, &folder).map_err(|error| cannot_write(&folder, &error))
+        let case = Path::new(parent).join(name);
+        files.iter().try_for_each(|(file, bytes)| self.folder().add(case.join(file), bytes))
     }
 
     fn files(&self, replayed: &Replayed, descriptor: &Descriptor) -> Vec<(&'static str, Vec<u8>)> {
@@ -72,11 +65,7 @@ impl Store {
             path: scenario.path.clone(),
             shows,
         };
-        let mut files = vec![
-            (PLAN_FILE, json(plan)),
-            (SCENARIO_FILE, scenario.text().as_bytes().to_vec()),
-            (CASE_FILE, json(&head)),
-        ];
+        let mut files = vec![(PLAN_FILE, json(plan)), (SCENARIO_FILE, scenario.text().as_bytes().to_vec())];
         if !result.history.is_empty() || result.events == 0 {
             files.extend([
                 (HISTORY_FILE, export::lines(&result.roster, &rules, &result.history).into_bytes()),
@@ -84,6 +73,7 @@ impl Store {
                 (STORY_FILE, self.renderer.story(replayed).into_bytes()),
             ]);
         }
+        files.push((CASE_FILE, json(&head)));
         files
     }
 }

@@ -4,6 +4,8 @@
 //! <time>-<suite>/
 //!   run.json     a [`Head`]: the request, the rows, and how the sweep ended
 //!   runs.jsonl   a line with the format number, then one [`StoredRun`] on each line
+//!   fencepost-files.jsonl
+//!                the files that fencepost wrote: see [`OutputFolder`](crate::OutputFolder)
 //!   cases/<scenario>.<variant>.<seed>/
 //!                a first violation, complete in itself: see [`CaseHead`]
 //!   search.json  with `--grid`: a [`StoredSearch`](super::StoredSearch) for each row

@@ -1,7 +1,7 @@
 //! Finds stored runs in the folder `reports`, where the link `latest` points to the newest one.
 
 use super::read::{RUN_FILE, StoredSweep, entries};
-use super::write::cannot_write;
+use crate::output_folder::cannot_write;
 use crate::{REGRESSIONS, Refused, SUITES};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -72,13 +72,8 @@ pub fn point_latest(reports: &Path, name: &str) -> Result<(), Refused> {
 
 #[cfg(unix)]
 fn link(reports: &Path, name: &str, latest: &Path) -> std::io::Result<()> {
-    let temporary = reports.join(format!(".{LATEST}.{}.tmp", std::process::id()));
-    match fs::remove_file(&temporary) {
-        Err(error) if error.kind() != std::io::ErrorKind::NotFound => return Err(error),
-        _ => {}
-    }
-    std::os::unix::fs::symlink(name, &temporary)?;
-    fs::rename(&temporary, latest)
+    let draft = tempfile::Builder::new().make_in(reports, |path| std::os::unix::fs::symlink(name, path))?;
+    Ok(draft.persist(latest)?)
 }
 
 #[cfg(not(unix))]

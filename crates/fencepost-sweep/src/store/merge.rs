@@ -5,13 +5,15 @@ use super::count::{RowCounter, StoredRow};
 use super::files::{CaseHead, Finished, Head, StoredRun, case_folder};
 use super::head::RowIndices;
 use super::parts::{command, complete_set};
-use super::read::{CASES, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep, entries};
+use super::read::{CASES, RUNS_FILE, StoredRuns, StoredSweep, entries};
 use super::searches::{STORIES, StoredSearch, write_searches};
-use super::write::{WRITING, begin, cannot_write, json, write_atomically};
-use crate::{NotRepeated, Refused, Summary};
+use super::write::{WRITING, begin, end};
+use crate::output_folder::cannot_write;
+use crate::refused::cannot_read;
+use crate::{NotRepeated, OutputFolder, Refused, Summary};
 use fencepost_model::partition::{is_sample, row_digest};
 use std::collections::BTreeSet;
-use std::fs::{self, File};
+use std::fs;
 use std::io::{BufWriter, Write};
 use std::iter::Peekable;
 use std::path::Path;
@@ -23,15 +25,19 @@ use std::path::Path;
 /// is left in the folder then.
 pub fn merge(parts: &[StoredSweep], out: &Path, token: &str) -> Result<StoredSweep, Refused> {
     let parts = complete_set(parts)?;
-    begin(out, token)?;
-    write_whole(&parts, out).inspect_err(|_| {
+    let is_new = !out.is_dir();
+    let folder = begin(out, token, false)?;
+    write_whole(&parts, folder).inspect_err(|_| {
         // Ignore a failed clean-up, so that the original error is reported.
-        let _ = fs::remove_dir_all(out);
+        let _ = folder.remove_own_files(WRITING);
+        if is_new {
+            let _ = fs::remove_dir(out);
+        }
     })?;
     StoredSweep::open(out)
 }
 
-fn write_whole(parts: &[&StoredSweep], out: &Path) -> Result<(), Refused> {
+fn write_whole(parts: &[&StoredSweep], out: OutputFolder<'_>) -> Result<(), Refused> {
     let started = parts.iter().map(|part| part.head.started.clone()).min().unwrap_or_default();
     let head = Head {
         format: super::STORE_FORMAT,
@@ -42,17 +48,14 @@ fn write_whole(parts: &[&StoredSweep], out: &Path) -> Result<(), Refused> {
     };
     // Write `run.json` last, so that an incomplete folder is not mistaken for a stored run.
     let joined = join(parts, &head, out)?;
-    write_atomically(&out.join(RUN_FILE), &json(&Head { finished: Some(joined), ..head }))?;
-    let marker = out.join(WRITING);
-    fs::remove_file(&marker).map_err(|error| cannot_write(&marker, &error))
+    end(out, &Head { finished: Some(joined), ..head })
 }
 
 /// Merges the runs from all parts of a split sweep into one sorted `runs.jsonl` in `out`. Also copies the
 /// stored examples of violations.
-fn join(parts: &[&StoredSweep], head: &Head, out: &Path) -> Result<Finished, Refused> {
-    let path = out.join(RUNS_FILE);
-    let file = File::create_new(&path).map_err(|error| cannot_write(&path, &error))?;
-    let mut lines = BufWriter::new(file);
+fn join(parts: &[&StoredSweep], head: &Head, out: OutputFolder<'_>) -> Result<Finished, Refused> {
+    let path = out.path(RUNS_FILE);
+    let mut lines = BufWriter::new(out.add_growing(RUNS_FILE)?);
     let mut written = lines.write_all(super::write::first_line().as_bytes());
     let (mut counted, mut runs, mut samples) = (RowCounter::new(head), 0, 0);
     let mut whole = InOrder::new(parts, head)?;
@@ -84,12 +87,16 @@ fn join(parts: &[&StoredSweep], head: &Head, out: &Path) -> Result<Finished, Ref
 }
 
 /// Writes the searches of all parts to `out`, in the order of the rows, and copies their stories.
-fn join_searches(parts: &[&StoredSweep], head: &Head, out: &Path) -> Result<Vec<StoredSearch>, Refused> {
+fn join_searches(
+    parts: &[&StoredSweep],
+    head: &Head,
+    out: OutputFolder<'_>,
+) -> Result<Vec<StoredSearch>, Refused> {
     let (mut searches, rows) = (Vec::new(), head.row_indices());
     for part in parts {
         searches.extend(part.searches()?);
         for (folder, _) in part.stories()? {
-            copy(&folder, &out.join(STORIES).join(folder.file_name().unwrap_or_default()))?;
+            copy(&folder, out, &Path::new(STORIES).join(folder.file_name().unwrap_or_default()))?;
         }
     }
     searches.sort_by_cached_key(|search| rows.get(&(search.scenario.clone(), search.variant.clone())));
@@ -131,24 +138,23 @@ fn first_violations(rows: &[StoredRow]) -> BTreeSet<(String, String, u64)> {
 fn copy_cases(
     parts: &[&StoredSweep],
     firsts: &BTreeSet<(String, String, u64)>,
-    out: &Path,
+    out: OutputFolder<'_>,
 ) -> Result<(), Refused> {
     for part in parts {
         for (folder, CaseHead { scenario, variant, seed, .. }) in part.cases()? {
             let name = case_folder(&scenario, &variant, seed);
             if firsts.contains(&(scenario, variant, seed)) {
-                copy(&folder, &out.join(CASES).join(name))?;
+                copy(&folder, out, &Path::new(CASES).join(name))?;
             }
         }
     }
     Ok(())
 }
 
-fn copy(from: &Path, to: &Path) -> Result<(), Refused> {
-    fs::create_dir_all(to).map_err(|error| cannot_write(to, &error))?;
+fn copy(from: &Path, out: OutputFolder<'_>, to: &Path) -> Result<(), Refused> {
     for file in entries(from)? {
-        let target = to.join(file.file_name().unwrap_or_default());
-        fs::copy(&file, &target).map_err(|error| cannot_write(&target, &error))?;
+        let bytes = fs::read(&file).map_err(|error| cannot_read(&file, &error))?;
+        out.add(to.join(file.file_name().unwrap_or_default()), &bytes)?;
     }
     Ok(())
 }

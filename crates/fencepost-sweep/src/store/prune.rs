@@ -1,8 +1,9 @@
 //! Deletes old stored runs.
 
 use super::folder::{LATEST, is_folder_name, list_stored_runs};
+use super::read::RUN_FILE;
 use super::write::WRITING;
-use crate::Refused;
+use crate::{OutputFolder, Refused};
 use std::fs;
 use std::path::{Path, PathBuf};
 
@@ -25,6 +26,8 @@ pub enum KeepReason {
     Written,
     /// This build cannot read the stored run, which may come from another version of fencepost.
     Foreign,
+    /// The folder has no list of the files that fencepost wrote.
+    NoManifest,
 }
 
 /// Selects the stored runs to delete, so that the newest `keep` remain. Other files are ignored.
@@ -44,8 +47,10 @@ pub fn pruning(reports: &Path, keep: usize) -> Result<Pruning, Refused> {
             Some(KeepReason::Latest)
         } else if is_written(&run.dir) {
             Some(KeepReason::Written)
+        } else if index + keep >= count {
+            Some(KeepReason::New)
         } else {
-            (index + keep >= count).then_some(KeepReason::New)
+            (!OutputFolder::at(&run.dir).owns(RUN_FILE)).then_some(KeepReason::NoManifest)
         };
         match why {
             Some(why) => pruning.stays.push((run.dir, why)),
@@ -56,13 +61,13 @@ pub fn pruning(reports: &Path, keep: usize) -> Result<Pruning, Refused> {
 }
 
 impl Pruning {
-    /// Deletes the selected runs. Fails at the first folder that cannot be deleted.
+    /// Deletes the selected runs. A file that a user has added or changed stays, and so does its folder. Fails at the
+    /// first file that cannot be deleted.
     pub fn apply(&self) -> Result<(), Refused> {
         for dir in &self.goes {
-            // Rename the folder first, so that a half-deleted one never looks like a stored run.
-            let doomed = dir.with_extension("pruned");
-            fs::rename(dir, &doomed).map_err(|error| cannot_delete(dir, &error))?;
-            fs::remove_dir_all(&doomed).map_err(|error| cannot_delete(&doomed, &error))?;
+            OutputFolder::at(dir).remove_own_files(RUN_FILE).map_err(|error| cannot_delete(dir, &error))?;
+            // This fails unless the folder is empty.
+            let _ = fs::remove_dir(dir);
         }
         Ok(())
     }

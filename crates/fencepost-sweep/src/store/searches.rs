@@ -3,14 +3,14 @@
 
 use super::files::{STORE_FORMAT, StoredViolation};
 use super::read::{StoredSweep, versioned};
-use super::write::{Store, json, write_atomically};
+use super::write::{Store, json};
 use crate::refused::cannot_read;
-use crate::{Harm, Refused};
+use crate::{Harm, OutputFolder, Refused};
 use fencepost_model::{Assumption, Roster, Span, Violation};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::io::ErrorKind;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 const SEARCH_FILE: &str = "search.json";
 const ANSWER_FILE: &str = "answer.json";
@@ -181,7 +181,7 @@ impl Store {
     /// Stores what `compare` has found beyond the grid.
     #[doc(hidden)]
     pub fn store_answer(&self, answer: &impl Serialize) -> Result<(), Refused> {
-        write_atomically(&self.dir.join(ANSWER_FILE), &json(&AnswerFile { format: STORE_FORMAT, answer }))
+        self.folder().write(ANSWER_FILE, &json(&AnswerFile { format: STORE_FORMAT, answer }))
     }
 
     /// A violation that a search has found, with its sentences.
@@ -193,12 +193,12 @@ impl Store {
     #[doc(hidden)]
     pub fn store_searches(&self, searches: Vec<StoredSearch>) -> Result<(), Refused> {
         self.check_owner()?;
-        write_searches(&self.dir, searches)
+        write_searches(self.folder(), searches)
     }
 }
 
-pub(super) fn write_searches(dir: &Path, searches: Vec<StoredSearch>) -> Result<(), Refused> {
-    write_atomically(&dir.join(SEARCH_FILE), &json(&SearchFile { format: STORE_FORMAT, searches }))
+pub(super) fn write_searches(folder: OutputFolder<'_>, searches: Vec<StoredSearch>) -> Result<(), Refused> {
+    folder.write(SEARCH_FILE, &json(&SearchFile { format: STORE_FORMAT, searches }))
 }
 
 impl StoredSweep {

@@ -11,12 +11,13 @@
 use super::files::{Finished, Head, STORE_FORMAT};
 use super::read::{RUN_FILE, RUNS_FILE, StoredSweep};
 use super::text_renderer::TextRenderer;
+use crate::output_folder::cannot_write;
 use crate::selection::scenario_index::is_in_folder;
-use crate::{COMPARISON, NotRepeated, Refused, StopFlag, Summary};
+use crate::{COMPARISON, NotRepeated, OutputFolder, Refused, StopFlag, Summary};
 use fencepost_scenario::Scenario;
 use std::collections::BTreeMap;
-use std::fs::{self, File, OpenOptions};
-use std::io::{ErrorKind, Write};
+use std::fs::{self, File};
+use std::io::Write;
 use std::path::{Path, PathBuf};
 use std::sync::{Condvar, Mutex, MutexGuard};
 
@@ -68,7 +69,7 @@ impl Store {
     /// Creates the folder and writes `run.json`. The folder must be empty or not exist.
     ///
     /// `token` identifies the sweep. If an earlier process began the folder with the same token and
-    /// did not finish it, the folder is emptied first. The same holds for an unfinished part of the
+    /// did not finish it, its files are deleted first. The same holds for an unfinished part of the
     /// same sweep: its worker was lost, and this one replaces it.
     pub fn create(
         dir: &Path,
@@ -77,12 +78,10 @@ impl Store {
         measured: MeasurementScope,
         renderer: Box<dyn TextRenderer>,
     ) -> Result<Store, Refused> {
-        clear_unfinished(dir, &head)?;
-        begin(dir, token)?;
-        write_atomically(&dir.join(RUN_FILE), &json(&head))?;
+        let folder = begin(dir, token, is_unfinished_part(dir, &head))?;
+        folder.write_without_digest(RUN_FILE, &json(&head))?;
+        let mut file = folder.add_growing(RUNS_FILE)?;
         let path = dir.join(RUNS_FILE);
-        let file = OpenOptions::new().append(true).create_new(true).open(&path);
-        let mut file = file.map_err(|error| cannot_write(&path, &error))?;
         file.write_all(first_line().as_bytes()).map_err(|error| cannot_write(&path, &error))?;
         let state =
             State { file, next: 0, waiting: BTreeMap::new(), before: BTreeMap::new(), runs: 0, failed: None };
@@ -95,6 +94,11 @@ impl Store {
             state: Mutex::new(state),
             progressed: Condvar::new(),
         })
+    }
+
+    #[doc(hidden)]
+    pub fn folder(&self) -> OutputFolder<'_> {
+        OutputFolder::at(&self.dir)
     }
 
     /// Fails if another process has taken over this folder, as happens when a scheduler replaces a worker
@@ -192,11 +196,7 @@ impl Store {
             exit: summary.exit,
         };
         let head = Head { finished: Some(finished), ..self.head.clone() };
-        let finished = write_atomically(&self.dir.join(RUN_FILE), &json(&head));
-        state.failed = finished.as_ref().err().cloned();
-        finished?;
-        let marker = self.dir.join(WRITING);
-        fs::remove_file(&marker).map_err(|error| cannot_write(&marker, &error))
+        end(self.folder(), &head).inspect_err(|refused| state.failed = Some(refused.clone()))
     }
 
     fn state(&self) -> MutexGuard<'_, State> {
@@ -204,50 +204,38 @@ impl Store {
     }
 }
 
-/// Creates a folder, which must be empty or not exist, and marks it as being written.
-pub(crate) fn begin(dir: &Path, token: &str) -> Result<(), Refused> {
-    fs::create_dir_all(dir).map_err(|error| cannot_write(dir, &error))?;
-    clear_own(dir, token)?;
-    if fs::read_dir(dir).map_err(|error| cannot_write(dir, &error))?.next().is_some() {
-        let message = format!("`{}` is not empty", dir.display());
-        return Err(Refused::bad(message, "name another folder: nothing is overwritten"));
+/// Marks a folder as being written. It must be empty, not exist, or hold an unfinished attempt that this one replaces.
+///
+/// An attempt is replaced if it has the same token, if it was killed before it wrote `run.json`, or if it
+/// `is_same_part`. Only the files that it wrote are deleted.
+pub(crate) fn begin<'a>(dir: &'a Path, token: &str, is_same_part: bool) -> Result<OutputFolder<'a>, Refused> {
+    let folder = OutputFolder::at(dir);
+    let is_replaced = is_same_part || Store::is_begun_by(dir, token) || !dir.join(RUN_FILE).exists();
+    if is_replaced && folder.owns(WRITING) {
+        folder.remove_own_files(WRITING).map_err(|error| cannot_write(dir, &error))?;
+    } else {
+        folder.create_empty()?;
     }
-    write_atomically(&dir.join(WRITING), token.as_bytes())
+    folder.add(WRITING, token.as_bytes())?;
+    Ok(folder)
+}
+
+/// Writes the final `run.json`, and removes the mark of [`begin`].
+pub(crate) fn end(folder: OutputFolder<'_>, head: &Head) -> Result<(), Refused> {
+    folder.write_without_digest(RUN_FILE, &json(head))?;
+    let marker = folder.path(WRITING);
+    fs::remove_file(&marker).map_err(|error| cannot_write(&marker, &error))?;
+    folder.sort_manifest()
 }
 
 pub(crate) fn first_line() -> String {
     format!("{{\"format\":{STORE_FORMAT}}}\n")
 }
 
-/// Empties a folder left by an earlier process of the same sweep, or by one that was killed before it wrote
-/// `run.json`.
-fn clear_own(dir: &Path, token: &str) -> Result<(), Refused> {
-    let has_no_head = || dir.join(WRITING).is_file() && !dir.join(RUN_FILE).exists();
-    if Store::is_begun_by(dir, token) || has_no_head() { clear(dir) } else { Ok(()) }
-}
-
-/// Empties the folder if it holds an unfinished attempt at the part of the sweep that `head` describes.
-fn clear_unfinished(dir: &Path, head: &Head) -> Result<(), Refused> {
-    let Ok(StoredSweep { head: found, .. }) = StoredSweep::open(dir) else { return Ok(()) };
-    let is_same = found == Head { started: found.started.clone(), ..head.clone() };
-    if is_same && head.partition.is_some() { clear(dir) } else { Ok(()) }
-}
-
-fn clear(dir: &Path) -> Result<(), Refused> {
-    fs::remove_dir_all(dir).and_then(|()| fs::create_dir(dir)).map_err(|error| cannot_write(dir, &error))
-}
-
-/// Replaces a file atomically: other processes see either the old content or the new.
-pub(crate) fn write_atomically(path: &Path, bytes: &[u8]) -> Result<(), Refused> {
-    let temporary = path.with_extension("tmp");
-    let written = File::create(&temporary).and_then(|mut file| {
-        file.write_all(bytes)?;
-        file.sync_all()
-    });
-    written.and_then(|()| fs::rename(&temporary, path)).map_err(|error| {
-        let _ = fs::remove_file(&temporary);
-        cannot_write(path, &error)
-    })
+/// Whether the folder holds an unfinished attempt at the part of the sweep that `head` describes.
+fn is_unfinished_part(dir: &Path, head: &Head) -> bool {
+    let Ok(StoredSweep { head: found, .. }) = StoredSweep::open(dir) else { return false };
+    head.partition.is_some() && found == Head { started: found.started.clone(), ..head.clone() }
 }
 
 /// Formats a small value as pretty-printed JSON.
@@ -255,14 +243,4 @@ pub(crate) fn json<T: serde::Serialize>(value: &T) -> Vec<u8> {
     let mut text = serde_json::to_vec_pretty(value).expect("all map keys of stored types are strings");
     text.push(b'\n');
     text
-}
-
-pub(crate) fn cannot_write(path: &Path, error: &std::io::Error) -> Refused {
-    let help = match error.kind() {
-        ErrorKind::StorageFull | ErrorKind::QuotaExceeded => {
-            "make room on that disk, name another folder with `--out`, or keep nothing with `--no-store`"
-        }
-        _ => "name another folder with `--out`, or keep nothing with `--no-store`",
-    };
-    Refused::unwritable(path, error, help)
 }

@@ -4,7 +4,7 @@ use super::new::schema_line;
 use super::shared_args::ExecutionArgs;
 use super::{Outcome, index, outcome};
 use crate::output::{print, print_data, print_stderr};
-use crate::output_file::{check_writable, is_stdout, save, save_and_say};
+use crate::output_file::{check_writable, is_stdout, save_and_say, save_working_file};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
@@ -23,7 +23,6 @@ use fencepost_report::shrunk;
 use fencepost_scenario::Advice;
 use fencepost_scenario::keys::JOB_KEYS;
 use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, StopFlag};
-use std::fs;
 use std::path::{Path, PathBuf};
 
 const OVERRIDDEN: &str = "values that a second place of the application may override";
@@ -208,18 +207,11 @@ impl<'a> AdviseCommand<'a> {
             self.options.runtime,
             &self.stop,
         )?;
-        let folder = self.args.folder.join("advice");
-        fs::create_dir_all(&folder).map_err(|error| {
-            Refused::bad(
-                format!("the folder `{}` cannot be made: {error}", folder.display()),
-                "name another one with `--folder`",
-            )
-        })?;
         let name = self.args.file.file_stem().map_or_else(|| "lock".into(), |stem| stem.to_string_lossy());
-        let path = folder.join(format!("{name}-{}.toml", row.hazard));
-        let text = format!("{}\n{}", schema_line(&path), shrunk::example_file(&smaller));
-        save(&path, &text)?;
-        Ok(Some(path))
+        let name = PathBuf::from(format!("advice/{name}-{}.toml", row.hazard));
+        let text =
+            format!("{}\n{}", schema_line(&self.args.folder.join(&name)), shrunk::example_file(&smaller));
+        Ok(Some(save_working_file(&self.args.folder, &name, &text)?))
     }
 
     fn page(

@@ -334,15 +334,15 @@ impl VariantSearch<'_> {
         let watch = Stopwatch::start();
         let signature = ViolationSignature::of(found.property, &found.violation, &found.roster);
         let scenario = self.target.scenario;
-        let folder = self.args.folder.join("found");
         let (variant, part) = (&self.target.variant.name, self.part_name());
-        let name = format!("{}-{variant}-{}-run-{}{part}", scenario.id, found.property, found.run);
+        let name = format!("found/{}-{variant}-{}-run-{}{part}", scenario.id, found.property, found.run);
         let smaller =
             shrink_found(self.catalogue, scenario, &found.plan, &signature, self.runtime, stop).ok();
         if smaller.is_some() {
             print_stderr(&format!("shrunk {} in {watch}\n", found.property));
         }
-        let path = save_run(&folder, &name, smaller.as_ref().map(shrunk::regression_file), &found.plan);
+        let path =
+            save_run(&self.args.folder, &name, smaller.as_ref().map(shrunk::regression_file), &found.plan);
         if let Some(path) = path.filter(|_| self.args.common.format == Format::Pretty) {
             print(&format!("  Next  fencepost replay {}\n", quoted_path(&path)));
         }

@@ -3,7 +3,7 @@
 use crate::cli::Cli;
 use clap::{Args, Command, CommandFactory};
 use clap_mangen::Man;
-use fencepost_sweep::Refused;
+use fencepost_sweep::{Refused, whole_file};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -26,7 +26,7 @@ fn write(folder: &Path) -> io::Result<usize> {
     fs::create_dir_all(folder)?;
     let pages = pages()?;
     for (name, page) in &pages {
-        fs::write(folder.join(name), page)?;
+        whole_file::replace(&folder.join(name), page)?;
     }
     Ok(pages.len())
 }

@@ -173,9 +173,10 @@ impl MarginCommand<'_> {
     /// path.
     fn write(&self, target: &SearchTarget<'_>, threshold: &PropertyThreshold) -> Option<PathBuf> {
         let (plan, axis) = (&threshold.failing_run.as_ref()?.plan, self.axis.word().replace('.', "-"));
-        let name = format!("{}-{}-{axis}-{}", target.scenario.id, target.variant.name, threshold.property);
+        let name =
+            format!("margin/{}-{}-{axis}-{}", target.scenario.id, target.variant.name, threshold.property);
         let scenario = ScenarioDraft::written(self.catalogue, target.scenario, plan, &[threshold.property]);
-        save_run(&self.args.folder.join("margin"), &name, scenario, plan)
+        save_run(&self.args.folder, &name, scenario, plan)
     }
 }
 

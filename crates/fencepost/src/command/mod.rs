@@ -37,6 +37,7 @@ mod verify;
 mod worker;
 
 use crate::output::{colours_on_stderr, print, print_data, print_stderr};
+use crate::output_file::save_working_file;
 use crate::supervisor::Supervision;
 use clap::Subcommand;
 use fencepost_model::Plan;
@@ -45,7 +46,6 @@ use fencepost_scenario::Scenario;
 use fencepost_sweep::{
     Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Selection,
 };
-use std::fs;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Subcommand)]
@@ -223,11 +223,10 @@ fn select_with(
 
 /// Writes a failing run as a scenario file, or as a JSON plan if `scenario` is `None`. Returns the path, or
 /// prints a note and returns `None` if writing fails.
-fn save_run(folder: &Path, name: &str, scenario: Option<String>, plan: &Plan) -> Option<PathBuf> {
-    let path = folder.join(format!("{name}.{}", if scenario.is_some() { "toml" } else { "json" }));
+fn save_run(folder: &Path, stem: &str, scenario: Option<String>, plan: &Plan) -> Option<PathBuf> {
+    let name = format!("{stem}.{}", if scenario.is_some() { "toml" } else { "json" });
     let text = scenario
         .unwrap_or_else(|| serde_json::to_string_pretty(plan).expect("a plan can be written as JSON"));
-    let written = fs::create_dir_all(folder).and_then(|()| fs::write(&path, text));
-    let note = |error| print_stderr(&format!("note: `{}` cannot be written: {error}\n", path.display()));
-    written.map_err(note).ok().map(|()| path)
+    let saved = save_working_file(folder, Path::new(&name), &text);
+    saved.map_err(|refused| print_stderr(&format!("note: the run cannot be replayed\n{refused}\n"))).ok()
 }

@@ -3,7 +3,7 @@
 
 use super::index;
 use crate::output::{print_data, print_stderr};
-use crate::output_file::{check_writable, save, save_and_say};
+use crate::output_file::{check_writable, save, save_page};
 use fencepost_explore::grid::Grid;
 use fencepost_job::file::keys::line_of_setting;
 use fencepost_report::ci::RunVerdict;
@@ -145,10 +145,13 @@ pub(super) fn write_page(
     catalogue: &Catalogue,
     loaded: &LoadedRun,
     against: Option<&LoadedRun>,
-    path: &Path,
+    named: Option<&Path>,
+    folder: Option<&Path>,
 ) -> Result<(), Refused> {
-    let sheets = DataSheets::of(catalogue, &index(catalogue)?, &loaded.head);
-    save_and_say("Report   ", path, &page(loaded, &sheets, against))
+    save_page("Report   ", named, folder, || {
+        let sheets = DataSheets::of(catalogue, &index(catalogue)?, &loaded.head);
+        Ok(page(loaded, &sheets, against))
+    })
 }
 
 /// The results of the random runs.

@@ -25,7 +25,11 @@ pub(crate) fn prune(args: &PruneArgs) -> Result<String, Refused> {
 
 fn describe(pruning: &Pruning, dry_run: bool) -> String {
     let deleted = if dry_run { "would delete" } else { "deleted" };
-    let gone = pruning.goes.iter().map(|dir| format!("  {deleted:<12}  {}\n", dir.display()));
+    let gone = pruning.goes.iter().map(|dir| {
+        let rest =
+            if !dry_run && dir.exists() { " (except the files that you added or changed)" } else { "" };
+        format!("  {deleted:<12}  {}{rest}\n", dir.display())
+    });
     let stays = pruning.stays.iter().filter(|(_, why)| *why != KeepReason::New);
     let kept = stays.map(|(dir, why)| format!("  {:<12}  {} ({})\n", "kept", dir.display(), word(*why)));
     let text: String = gone.chain(kept).collect();
@@ -42,5 +46,6 @@ fn word(why: KeepReason) -> String {
         KeepReason::Latest => "`latest` points to it".to_owned(),
         KeepReason::Written => "it is being written".to_owned(),
         KeepReason::Foreign => "this version cannot read it".to_owned(),
+        KeepReason::NoManifest => "it has no list of fencepost's own files; delete it yourself".to_owned(),
     }
 }

@@ -1,7 +1,7 @@
 //! `fencepost report`: writes reports on stored runs.
 
 use super::index;
-use crate::output_file::{save, save_and_say};
+use crate::output_file::{save, save_page};
 use clap::Args;
 use fencepost_report::detection::DetectionResults;
 use fencepost_report::page::{DataSheets, LoadedRun, decision, page, summary};
@@ -44,8 +44,9 @@ pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Ref
         };
         return save(args.out.as_deref().unwrap_or(Path::new("-")), &text);
     }
-    let out = args.out.clone().unwrap_or_else(|| stored.dir.join("index.html"));
-    save_and_say("Report   ", &out, &page(&loaded, &sheets, against.as_ref()))
+    save_page("Report   ", args.out.as_deref(), Some(&stored.dir), || {
+        Ok(page(&loaded, &sheets, against.as_ref()))
+    })
 }
 
 fn detection(path: &Path) -> Result<DetectionResults, Refused> {

@@ -24,7 +24,7 @@ pub(super) struct Storage {
 impl Drop for Storage {
     fn drop(&mut self) {
         if self.is_temporary {
-            // Ignore errors: a leftover temporary folder is harmless.
+            // Only this command knows the folder's name. Ignore errors: a leftover temporary folder is harmless.
             let _ = std::fs::remove_dir_all(&self.store.dir);
         }
     }
@@ -91,9 +91,9 @@ fn unused_name(name: &str, token: &str) -> String {
 }
 
 impl Storage {
-    /// The usual place of the page; `None` if the folder is temporary.
-    pub fn page(&self) -> Option<PathBuf> {
-        (!self.is_temporary).then(|| self.store.dir.join("index.html"))
+    /// The folder; `None` if it is temporary.
+    pub fn kept_folder(&self) -> Option<&Path> {
+        (!self.is_temporary).then_some(&self.store.dir)
     }
 
     /// Prints the folder, unless it is temporary.

@@ -3,7 +3,7 @@
 
 use super::try_program::{self, TestSetup, TryArgs};
 use crate::output::print_stderr;
-use crate::output_file::{save, save_and_say};
+use crate::output_file::{check_replaceable, save, save_and_say};
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, FromArgMatches};
@@ -12,6 +12,7 @@ use fencepost_report::libraries::{
     LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
     index_page, library_page,
 };
+use fencepost_report::page::is_page;
 use fencepost_sweep::{Exit, Refused, StopFlag, threads};
 use fencepost_try::parallel::in_parallel;
 use fencepost_try::survey::{LibrarySurvey, PreparedSearch, SurveyFindings, servers_of};
@@ -162,7 +163,9 @@ impl SurveyArgs {
         if self.check.is_empty() {
             let text = serde_json::to_string(&json::Numbered::new(result))
                 .expect("plain data can be written as JSON");
-            return save(&self.result_file(&result.worker), &text).map(|()| Exit::AsExpected);
+            let path = self.result_file(&result.worker);
+            check_replaceable(&path, |text| json::read_numbered::<LibraryResult>(text).is_ok())?;
+            return save(&path, &text).map(|()| Exit::AsExpected);
         }
         let (recorded, mut exit) = (self.recorded(&result.worker)?, Exit::AsExpected);
         for (question, now) in &result.answers {
@@ -190,10 +193,14 @@ impl SurveyArgs {
                 continue;
             };
             result.worker.clone_from(worker);
-            save(&self.out.join(format!("{}.html", worker.id)), &library_page(&result))?;
+            let path = self.out.join(format!("{}.html", worker.id));
+            check_replaceable(&path, is_page)?;
+            save(&path, &library_page(&result))?;
             results.push(result);
         }
-        save_and_say("Wrote  ", &self.out.join("index.html"), &index_page(&results, &omitted))
+        let path = self.out.join("index.html");
+        check_replaceable(&path, is_page)?;
+        save_and_say("Wrote  ", &path, &index_page(&results, &omitted))
     }
 }
 

@@ -2,11 +2,12 @@
 //! file.
 
 use crate::output::print_stderr;
+use crate::output_file::save_finding;
 use crate::typed_command::quoted_path;
 use fencepost_model::{Finding, Plan, property_name};
 use fencepost_report::sentence;
+use std::io;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 const FOUND: &str = ".fencepost/found";
 
@@ -28,12 +29,7 @@ pub(super) fn report(plan: &Plan, finding: &Finding) {
 
 /// Writes the plan to a file with an unused name.
 fn store(plan: &Plan) -> io::Result<PathBuf> {
-    fs::create_dir_all(FOUND)?;
     let text = serde_json::to_string_pretty(plan).map_err(io::Error::other)?;
-    let name = |n: usize| format!("{}-{}-lost-{n}.json", plan.case.scenario, plan.case.variant);
-    let mut paths = (1..).map(|n| Path::new(FOUND).join(name(n)));
-    let is_free = |path: &PathBuf| fs::read_to_string(path).map_or(true, |there| there == text);
-    let path = paths.find(is_free).expect("the range of numbers is endless");
-    fs::write(&path, text)?;
-    Ok(path)
+    let name = format!("{}-{}-lost.json", plan.case.scenario, plan.case.variant);
+    save_finding(&Path::new(FOUND).join(name), &text)
 }

@@ -21,9 +21,9 @@ use fencepost_model::Finding;
 use fencepost_sweep::{Exit, StopFlag};
 use progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
 use std::io::{self, BufRead, BufReader, ErrorKind, IsTerminal, Read, Write};
-use std::path::PathBuf;
 use std::process::{ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex};
+use tempfile::TempPath;
 
 /// The variable that gives a child the path of its [`ProgressFile`].
 const PROGRESS_FILE: &str = "FENCEPOST_PROGRESS_FILE";
@@ -55,7 +55,7 @@ pub(crate) enum WorkOutcome {
 /// Runs this process's command line in a child process, and restarts it if a lock crashes or hangs. Fails if
 /// no child can be started; the caller then runs the command itself.
 pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
-    let mut supervisor = Supervisor::new(kind);
+    let mut supervisor = Supervisor::new(kind)?;
     let mut instructions = Instructions { began: CommandStart::now(), fatal: Vec::new(), suspects: None };
     loop {
         let (status, progress) = supervisor.run_child(&instructions)?;
@@ -99,7 +99,7 @@ pub(crate) fn supervise(kind: WorkKind) -> io::Result<WorkOutcome> {
 
 struct Supervisor {
     kind: WorkKind,
-    progress_file: PathBuf,
+    progress_file: TempPath,
     /// The number of bytes of child output forwarded so far. A restarted child prints them again, so they are
     /// skipped.
     printed: u64,
@@ -113,8 +113,7 @@ struct Supervisor {
 }
 
 impl Supervisor {
-    fn new(kind: WorkKind) -> Supervisor {
-        let progress_file = std::env::temp_dir().join(format!("fencepost-{}.progress", std::process::id()));
+    fn new(kind: WorkKind) -> io::Result<Supervisor> {
         let child_input: Arc<Mutex<Option<ChildStdin>>> = Arc::default();
         let stop = StopFlag::new();
         let (input, requested) = (child_input.clone(), stop.clone());
@@ -128,7 +127,10 @@ impl Supervisor {
                 let _ = child.write_all(b"s").and_then(|()| child.flush());
             }
         });
-        Supervisor { kind, progress_file, printed: 0, child_input, stop, lack_of_memory: None }
+        let prefix = format!("fencepost-{}-", std::process::id());
+        let progress_file = tempfile::Builder::new().prefix(&prefix).suffix(".progress").tempfile()?;
+        let progress_file = progress_file.into_temp_path();
+        Ok(Supervisor { kind, progress_file, printed: 0, child_input, stop, lack_of_memory: None })
     }
 
     fn run_child(&mut self, instructions: &Instructions) -> io::Result<(ExitStatus, WorkProgress)> {
@@ -181,13 +183,6 @@ impl Supervisor {
         let finding = finding(status, &progress);
         let last = progress.hung.or(progress.running.remove(&0)).filter(|_| !progress.is_done);
         Ok(last.map(|run| (run, finding)))
-    }
-}
-
-impl Drop for Supervisor {
-    fn drop(&mut self) {
-        // Ignore errors: a leftover temporary file is harmless.
-        let _ = std::fs::remove_file(&self.progress_file);
     }
 }
 

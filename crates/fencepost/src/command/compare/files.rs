@@ -6,7 +6,7 @@ use fencepost_job::file::{FILE, read_text};
 use fencepost_job::{JobAnswer, MistakeResult, OperationEffect, Request, ServerLoss};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
 use fencepost_sweep::store::StoredRow;
-use fencepost_sweep::{Catalogue, Refused, SelectedScenario, Selection};
+use fencepost_sweep::{Catalogue, OutputFolder, Refused, SCENARIO_FOLDER, SelectedScenario, Selection};
 use std::path::Path;
 
 /// Writes a new job file to the folder, or the accepted floors to the user's own.
@@ -14,12 +14,12 @@ pub(super) fn save_job_file(
     catalogue: &Catalogue,
     request: &Request,
     answer: &JobAnswer,
-    folder: &Path,
+    folder: OutputFolder<'_>,
 ) -> Result<(), Refused> {
     let Some((guard, result)) = request.guard().zip(answer.guard.as_ref()) else {
-        let path = folder.join(FILE);
+        let path = folder.path(FILE);
         let text = request.job_file(catalogue, &path, &answer.named_limits());
-        return text.map_or(Ok(()), |text| save(&path, &text));
+        return text.map_or(Ok(()), |text| folder.write(FILE, text.as_bytes()));
     };
     if guard.accept.is_some() && read_text(&guard.job.path)? != guard.text {
         return Err(Refused::bad(format!("`{}` was changed during the run", result.file), "run it again"));
@@ -32,38 +32,33 @@ pub(super) fn save_job_file(
 }
 
 /// Writes the scenarios of a stated mistake, of each lost server, and of each operation that was not harmless.
-pub(super) fn save_further_scenarios(answer: &JobAnswer, folder: &Path) -> Result<(), Refused> {
+pub(super) fn save_further_scenarios(answer: &JobAnswer, folder: OutputFolder<'_>) -> Result<(), Refused> {
     if let Some(mistake) = &answer.mistake {
-        save(&folder.join(MistakeResult::FILE), &mistake.scenario)?;
+        folder.write(MistakeResult::FILE, mistake.scenario.as_bytes())?;
     }
     for row in &answer.rows {
         if let Some(loss) = row.facts.as_ref().and_then(|facts| facts.server_loss.as_ref()) {
-            save_with_folder(&folder.join(ServerLoss::file(&row.name)), &loss.scenario)?;
+            folder.write(ServerLoss::file(&row.name), loss.scenario.as_bytes())?;
         }
         let mut harmful = row.operations.iter().filter(|it| it.effect != OperationEffect::NoHarm);
-        harmful.try_for_each(|it| save_with_folder(&folder.join(it.file(&row.name)), &it.scenario))?;
+        harmful.try_for_each(|it| folder.write(it.file(&row.name), it.scenario.as_bytes()))?;
     }
     Ok(())
 }
 
 /// Writes each scenario, and lets it tolerate the harms that were found and allowed. So it fails if anything gets worse.
-pub(super) fn save_scenarios(selection: &Selection, rows: &[StoredRow]) -> Result<(), Refused> {
+pub(super) fn save_scenarios(
+    selection: &Selection,
+    rows: &[StoredRow],
+    folder: OutputFolder<'_>,
+) -> Result<(), Refused> {
     for SelectedScenario { scenario, .. } in &selection.scenarios {
         let changes =
             Vec::from_iter(rows.iter().filter(|row| row.head.scenario == scenario.id).flat_map(tolerated));
-        let path = Path::new(&scenario.path);
-        save_with_folder(
-            path,
-            &accept(scenario.text(), &changes).expect("the scenario was parsed from this text"),
-        )?;
+        let text = accept(scenario.text(), &changes).expect("the scenario was parsed from this text");
+        folder.write(Path::new(SCENARIO_FOLDER).join(format!("{}.toml", scenario.id)), text.as_bytes())?;
     }
     Ok(())
-}
-
-fn save_with_folder(path: &Path, text: &str) -> Result<(), Refused> {
-    let created = path.parent().map_or(Ok(()), std::fs::create_dir_all);
-    created.map_err(|error| Refused::unwritable(path, error, "name another folder with `--out`"))?;
-    save(path, text)
 }
 
 fn tolerated(row: &StoredRow) -> impl Iterator<Item = ExpectationChange> {

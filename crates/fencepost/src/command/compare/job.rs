@@ -66,14 +66,14 @@ pub(super) fn compare(
     });
     let mut results = live.into_inner().expect("printing does not panic").finish();
     let answer = answer?;
-    files::save_further_scenarios(&answer, &store.dir)?;
+    files::save_further_scenarios(&answer, store.folder())?;
     if !stop.is_raised() {
-        files::save_job_file(catalogue, request, &answer, &store.dir)?;
+        files::save_job_file(catalogue, request, &answer, store.folder())?;
     }
     results.summary = storage.summary_after_search(&results.summary, stop)?;
     store.finish(&results.summary, &results.not_repeated)?;
     let loaded = LoadedRun::of(&StoredSweep::open(&store.dir)?)?;
-    files::save_scenarios(&selection, &loaded.rows)?;
+    files::save_scenarios(&selection, &loaded.rows, store.folder())?;
 
     let exit = FinishedJob { args, request, storage, loaded }.report(catalogue, results, &reports)?;
     print_stderr(&format!("{:.1} s\n", stopwatch.elapsed().as_secs_f64()));
@@ -175,9 +175,7 @@ impl FinishedJob<'_> {
         reports
             .write_with_summary(&verdict, || job_summary(loaded, &sheets).expect("the answer was stored"))?;
         storage.announce();
-        if let Some(path) = args.html.clone().or(storage.page()) {
-            write_page(catalogue, loaded, None, &path)?;
-        }
+        write_page(catalogue, loaded, None, args.html.as_deref(), storage.kept_folder())?;
         Ok(exit)
     }
 

@@ -4,6 +4,7 @@
 //! needs, and it talks to the network, while madsim replaces the clock and the random numbers of
 //! this process.
 
+use crate::output_file::create_new_folder;
 use crate::typed_command::quoted_path;
 use fencepost_sweep::Refused;
 use std::io::ErrorKind;
@@ -23,12 +24,17 @@ pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
         let help = format!("merge them: `fencepost merge {parts} --out {out}`; or delete them");
         return Err(Refused::bad(format!("`{shown}` has parts from an earlier merge"), help));
     }
-    match run(url, &folder) {
-        Ok(status) if status.success() => Ok(folder),
+    create_new_folder(&folder).map_err(|error| Refused::unwritable(&folder, error, "name another folder"))?;
+    // Remove an incomplete download, so that it is never merged.
+    download(url, &folder).inspect_err(|_| drop(std::fs::remove_dir_all(&folder)))?;
+    Ok(folder)
+}
+
+fn download(url: &str, folder: &Path) -> Result<(), Refused> {
+    match run(url, folder) {
+        Ok(status) if status.success() => Ok(()),
         Ok(_) => {
-            // `fencepost-copy` has already printed the error. Remove the incomplete download, so that it is
-            // never merged.
-            let _ = std::fs::remove_dir_all(&folder);
+            // `fencepost-copy` has already printed the error.
             Err(Refused::bad(
                 format!("the parts at {url} could not be copied"),
                 "`fencepost-copy --help` lists the variables that it reads",

@@ -4,17 +4,17 @@ use super::parts::{check_numbers, differ, read_all};
 use super::{MergeArgs, MergeFormat};
 use crate::command::try_program::part::save;
 use crate::output::{print, print_data};
-use crate::output_file::{create_empty, save_and_say};
+use crate::output_file::{save_and_say, save_page};
 use fencepost_report::program as report;
 use fencepost_report::program::parts::{TryPart, join};
-use fencepost_sweep::{Exit, Partition, Refused};
+use fencepost_sweep::{Exit, OutputFolder, Partition, Refused};
 use std::path::PathBuf;
 
 pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) -> Result<Exit, Refused> {
     let mut parts = Vec::from_iter(read_all("try", files, folders, args)?.into_iter().map(TryPart::migrated));
     parts.sort_by_key(|part| part.partition);
     check(&parts)?;
-    create_empty(&args.out)?;
+    OutputFolder::at(&args.out).create_empty()?;
 
     let whole = join(&parts);
     let shown = whole.findings.first().filter(|finding| finding.is_harm);
@@ -25,7 +25,7 @@ pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) ->
         print_data(&report::annotations(&whole, None));
     }
     args.junit.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::junit(&whole)))?;
-    save_and_say("Wrote  ", &args.out.join("index.html"), &report::page(&whole))?;
+    save_page("Wrote  ", None, Some(&args.out), || Ok(report::page(&whole)))?;
     let least = if whole.unclear.is_empty() { Exit::AsExpected } else { Exit::Unclear };
     let exit = parts.iter().fold(least, |exit, part| exit.worst(part.exit));
     let partition = Partition { part: 1, of: 1 };

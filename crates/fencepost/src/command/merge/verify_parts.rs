@@ -4,8 +4,7 @@ use super::parts::{check_numbers, differ, read_all};
 use super::{MergeArgs, MergeFormat};
 use crate::command::run::args::RunFormat;
 use crate::command::verify::results::{Outputs, Verification};
-use crate::output_file::create_empty;
-use fencepost_sweep::{Exit, Partition, Refused};
+use fencepost_sweep::{Exit, OutputFolder, Partition, Refused};
 use std::path::PathBuf;
 
 pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) -> Result<Exit, Refused> {
@@ -37,7 +36,7 @@ pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) ->
         whole.answers.iter_mut().zip(part.answers).for_each(|(all, one)| all.merge(one));
     }
     whole.answers.iter_mut().for_each(|answer| answer.partition = None);
-    create_empty(&args.out)?;
+    OutputFolder::at(&args.out).create_empty()?;
     let format = if args.format == MergeFormat::Github { RunFormat::Github } else { RunFormat::Pretty };
     whole.publish(&Outputs { format, junit: args.junit.as_deref(), html: None, out: Some(&args.out) })
 }

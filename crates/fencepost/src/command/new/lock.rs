@@ -3,6 +3,7 @@
 
 use super::source::{CRATE, Source, is_checkout};
 use super::{check_free, unwritable, write};
+use crate::output_file::create_new_folder;
 use crate::typed_command::quoted_path;
 use clap::ValueEnum;
 use fencepost_sweep::{Catalogue, Refused};
@@ -95,7 +96,7 @@ pub(super) fn new(
             Refused::bad("a lock needs the source of fencepost, which is not beside this program", help)
         })?,
     };
-    fs::create_dir_all(&folder).map_err(|error| unwritable(&folder, &error))?;
+    create_new_folder(&folder).map_err(|error| unwritable(&folder, &error))?;
     // The folder is new, so nothing of the user's is removed.
     fill(&folder, name, template, &source).inspect_err(|_| drop(fs::remove_dir_all(&folder)))?;
     Ok(describe(&folder, template))

@@ -21,9 +21,10 @@ pub(super) use scenario::schema_line;
 
 use clap::{Args, ValueEnum};
 use created::CreatedFiles;
+use fencepost_sweep::whole_file;
 use fencepost_sweep::{Catalogue, Refused};
-use std::fs::{self, OpenOptions};
-use std::io::{ErrorKind, Write};
+use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 #[derive(Debug, Args)]
@@ -144,11 +145,5 @@ fn write(path: &Path, text: impl AsRef<[u8]>) -> Result<(), Refused> {
     if let Some(folder) = path.parent() {
         fs::create_dir_all(folder).map_err(|error| unwritable(path, &error))?;
     }
-    let file = OpenOptions::new().write(true).create_new(true).open(path);
-    let mut file = file.map_err(|error| unwritable(path, &error))?;
-    file.write_all(text.as_ref()).map_err(|error| {
-        // Do not leave a partly written file behind.
-        let _ = fs::remove_file(path);
-        unwritable(path, &error)
-    })
+    whole_file::create(path, text.as_ref()).map_err(|error| unwritable(path, &error))
 }

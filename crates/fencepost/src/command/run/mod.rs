@@ -278,9 +278,9 @@ impl PreparedRun {
         if (args.store || args.out.is_some()) && args.partition.is_none() && !args.reads_store() {
             print_stderr(&format!("Report   fencepost report {}\n", quoted_path(&storage.store.dir)));
         }
-        let usual_page = storage.page().filter(|_| args.grid && args.partition.is_none());
-        let Some((loaded, path)) = loaded.zip(args.html.clone().or(usual_page)) else { return Ok(()) };
-        write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), &path)
+        let folder = storage.kept_folder().filter(|_| args.grid && args.partition.is_none());
+        let Some(loaded) = loaded.filter(|_| args.html.is_some() || folder.is_some()) else { return Ok(()) };
+        write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), args.html.as_deref(), folder)
     }
 }
 

@@ -1,8 +1,8 @@
 //! The result that `fencepost try --out` stores, and that `fencepost merge` joins.
 
 use super::{Options, TryArgs};
-use crate::output_file::{check_writable, save_and_say};
-use fencepost_report::json::Numbered;
+use crate::output_file::{check_replaceable, check_writable, save_and_say};
+use fencepost_report::json::{Numbered, read_numbered};
 use fencepost_report::program::TryReport;
 use fencepost_report::program::parts::TryPart;
 use fencepost_sweep::{Exit, Partition, Refused};
@@ -21,6 +21,7 @@ pub(crate) fn save(part: &TryPart, folder: &Path) -> Result<(), Refused> {
 pub(super) fn prepare(args: &TryArgs) -> Result<(), Refused> {
     let Some(folder) = &args.out else { return Ok(()) };
     let file = folder.join(FILE);
+    check_replaceable(&file, |text| read_numbered::<TryPart>(text).is_ok())?;
     match fs::create_dir_all(folder).and_then(|()| fs::remove_file(&file)) {
         Err(error) if error.kind() != ErrorKind::NotFound => {
             Err(Refused::unwritable(folder, error, "name another folder"))

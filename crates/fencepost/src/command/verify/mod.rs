@@ -6,7 +6,7 @@ use super::run::args::RunFormat;
 use super::shared_args::{ExecutionArgs, JobArgs, runtime};
 use super::{Outcome, index};
 use crate::output::print_stderr;
-use crate::output_file::{check_writable, create_empty};
+use crate::output_file::check_writable;
 use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::{Stopwatch, seconds};
@@ -17,7 +17,7 @@ use fencepost_model::Span;
 use fencepost_model::number_text::counted;
 use fencepost_report::sentence;
 use fencepost_report::verify::LockAnswer;
-use fencepost_sweep::{Catalogue, Exit, Refused, ReplayError, StopFlag};
+use fencepost_sweep::{Catalogue, Exit, OutputFolder, Refused, ReplayError, StopFlag};
 use fencepost_verify::{Effort, SearchLimits, Subject, Tally, Verifier};
 use results::{Outputs, Verification};
 use std::collections::BTreeSet;
@@ -75,7 +75,7 @@ pub(crate) fn verify(catalogue: &Catalogue, args: &VerifyArgs, supervision: &Sup
         html: args.html.as_deref(),
         out: args.out.as_deref(),
     };
-    outputs.out.map(create_empty).transpose()?;
+    outputs.out.map(|out| OutputFolder::at(out).create_empty()).transpose()?;
     check_writable(&[outputs.junit, outputs.html])?;
     let (stop, mut answers) = (supervision.stop_on_ctrl_c(), Vec::new());
     for subject in &subjects {

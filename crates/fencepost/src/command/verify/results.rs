@@ -3,12 +3,11 @@
 use crate::command::outcome::append_to_job_summary;
 use crate::command::run::args::RunFormat;
 use crate::output::{print, print_data, print_stderr};
-use crate::output_file::{save, save_and_say};
+use crate::output_file::{free_name, save, save_finding, save_page, save_working_file};
 use fencepost_report::verify::{self as report, LockAnswer, PromiseReport};
-use fencepost_sweep::{Exit, REGRESSIONS, Refused, SCENARIO_FOLDER};
+use fencepost_sweep::{Exit, OutputFolder, REGRESSIONS, Refused, SCENARIO_FOLDER};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
-use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The name of a stored [`Verification`] in its folder.
@@ -42,7 +41,7 @@ impl Verification {
                     |refused: Refused| print_stderr(&format!("{refused}\n\n{}\n", broken.regression));
                 broken.kept = keep(&folder, &answer.name, broken).map_err(print_instead).ok();
             }
-            keep_limits(&outputs.out.unwrap_or(Path::new(".fencepost")).join("limits"), answer, &mut taken);
+            keep_limits(outputs.out.unwrap_or(Path::new(".fencepost")), answer, &mut taken);
             match outputs.format {
                 RunFormat::Json => print_data(&answer.line()),
                 _ => print(&format!("{}{}", if index > 0 { "\n" } else { "" }, report::text(answer))),
@@ -55,22 +54,22 @@ impl Verification {
         if let Some(out) = outputs.out {
             let mut stored = serde_json::json!(self);
             stored["format"] = FORMAT.into();
-            save(&out.join(FILE), &stored.to_string())?;
+            OutputFolder::at(out).write(FILE, stored.to_string().as_bytes())?;
         }
         outputs.junit.map(|path| save(path, &report::junit(&self.answers))).transpose()?;
-        let page = outputs.html.map(Path::to_owned).or(outputs.out.map(|out| out.join("index.html")));
-        page.map(|path| save_and_say("Page      ", &path, &report::page(&self.answers))).transpose()?;
+        save_page("Page      ", outputs.html, outputs.out, || Ok(report::page(&self.answers)))?;
         Ok(self.answers.iter().map(LockAnswer::exit).fold(Exit::AsExpected, Exit::worst))
     }
 }
 
-/// Writes the run of each limit over that of an earlier command. `taken` has the paths that this one has used.
+/// Writes the run of each limit over that of an earlier command. `taken` has the names that this one has used.
 fn keep_limits(folder: &Path, answer: &mut LockAnswer, taken: &mut BTreeSet<PathBuf>) {
     let limits = answer.limits.iter_mut().zip(report::limit_letters());
     for (limit, letter) in limits.filter(|(limit, _)| !limit.run.is_empty()) {
-        let stem = format!("{}-{letter}", answer.name);
-        match write(folder, &stem, &limit.run, |path| taken.insert(path.clone())) {
-            Ok(path) => limit.kept = Some(path),
+        let name = Path::new("limits").join(file_name(&format!("{}-{letter}", answer.name), &limit.run));
+        let name = free_name(&name, |name| taken.insert(name.to_owned()));
+        match save_working_file(folder, &name, &limit.run) {
+            Ok(path) => limit.kept = Some(path.display().to_string()),
             Err(refused) => {
                 return print_stderr(&format!("note: the limits cannot be replayed\n{refused}\n"));
             }
@@ -80,24 +79,15 @@ fn keep_limits(folder: &Path, answer: &mut LockAnswer, taken: &mut BTreeSet<Path
 
 /// Writes the file of a broken promise, and returns its path. A different file of that name is left alone.
 fn keep(folder: &Path, lock: &str, broken: &PromiseReport) -> Result<String, Refused> {
-    let is_free =
-        |path: &PathBuf| !path.exists() || fs::read_to_string(path).is_ok_and(|it| it == broken.regression);
-    write(folder, &format!("{lock}-{}", broken.property), &broken.regression, is_free)
+    let name = file_name(&format!("{lock}-{}", broken.property), &broken.regression);
+    let saved = save_finding(&folder.join(name), &broken.regression);
+    let path =
+        saved.map_err(|error| Refused::unwritable(folder, error, "name another folder with `--out`"))?;
+    Ok(path.display().to_string())
 }
 
-/// Writes a scenario or a plan under the first free name with this stem.
-fn write(
-    folder: &Path,
-    stem: &str,
-    text: &str,
-    is_free: impl FnMut(&PathBuf) -> bool,
-) -> Result<String, Refused> {
-    fs::create_dir_all(folder)
-        .map_err(|error| Refused::unwritable(folder, error, "name another folder with `--out`"))?;
+/// The name for a file with this text, which is a scenario or a plan.
+fn file_name(stem: &str, text: &str) -> String {
     let stem = stem.replace(|it: char| !it.is_ascii_alphanumeric(), "-");
-    let extension = if text.starts_with('{') { "json" } else { "toml" };
-    let suffixes = [String::new()].into_iter().chain((2..).map(|number| format!("-{number}")));
-    let mut paths = suffixes.map(|suffix| folder.join(format!("{stem}{suffix}.{extension}")));
-    let path = paths.find(is_free).expect("the range of numbers is endless");
-    save(&path, text).map(|()| path.display().to_string())
+    format!("{stem}.{}", if text.starts_with('{') { "json" } else { "toml" })
 }
