@@ -8,9 +8,10 @@ use object_store::path::Path as Key;
 use object_store::{ObjectStore, ObjectStoreExt, WriteMultipart};
 use std::error::Error;
 use std::fs::{self, File};
-use std::io::{Read, Write};
+use std::io::{self, Read, Write};
 use std::path::Path;
 use std::process::ExitCode;
+use tempfile::{Builder, NamedTempFile};
 use url::Url;
 use walkdir::WalkDir;
 
@@ -72,16 +73,29 @@ async fn download(from: &str, to: &Path) -> Result<usize, Box<dyn Error>> {
     let files = futures_util::stream::iter(&found).map(|key| async {
         let inside = key.prefix_match(&folder).into_iter().flatten();
         let path = inside.fold(to.to_owned(), |path, part| path.join(part.as_ref()));
-        fs::create_dir_all(path.parent().unwrap_or(to))?;
-        let mut file = File::create(&path)?;
+        // If the file is a link, replace its target.
+        let path = path.canonicalize().unwrap_or(path);
+        let mut draft = draft_for(&path)?;
         let mut pieces = store.get(key).await?.into_stream();
         while let Some(piece) = pieces.try_next().await? {
-            file.write_all(&piece)?;
+            draft.write_all(&piece)?;
         }
+        draft.persist(path)?;
         Ok::<(), Box<dyn Error>>(())
     });
     files.buffer_unordered(AT_ONCE).try_collect::<()>().await?;
     Ok(found.len())
+}
+
+/// A temporary file beside `path`, with the mode of that file. So a broken download leaves the file as it was.
+fn draft_for(path: &Path) -> io::Result<NamedTempFile> {
+    let folder = path.parent().ok_or(io::ErrorKind::IsADirectory)?;
+    fs::create_dir_all(folder)?;
+    let draft = Builder::new().prefix(".fencepost-").make_in(folder, |name| File::create_new(name))?;
+    if let Ok(old) = path.metadata() {
+        draft.as_file().set_permissions(old.permissions())?;
+    }
+    Ok(draft)
 }
 
 async fn upload(from: &Path, to: &str) -> Result<usize, Box<dyn Error>> {
