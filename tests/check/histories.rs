@@ -86,6 +86,34 @@ fn equal_times_of_two_machines_show_no_order() {
     }
 }
 
+/// The logs of `a`, which releases the lock at 3 s, and of `b`, which has got it this many milliseconds before.
+fn early_handover(overlap: i64) -> [String; 2] {
+    [joined(&tenure(MILLIS, "a", 0, 3_000)), joined(&tenure(MILLIS, "b", 2_996 - overlap, 5_000))]
+}
+
+#[test]
+fn an_overlap_that_ordinary_clocks_explain_is_unclear() {
+    let small = early_handover(2);
+    check_files(&small, "").expect(2, &["possibly a and b overlap for 2ms", "100ms apart", "--clock-error"]);
+    check_files(&small, "--clock-error 1ms").expect(1, &[]);
+    check_files(&small, "--clock-error 0s").expect(1, &[]);
+    check(small.concat(), "").expect(2, &["100ms apart"]);
+    let short_then_long = [joined(&tenure(MILLIS, "a", 0, 3_000)), joined(&tenure(MILLIS, "b", 10, 20))];
+    check_files(&short_then_long, "").expect(2, &["100ms apart"]);
+    check_files(&early_handover(800), "").expect(1, &["overlap for 800ms"]);
+    check_files(&early_handover(-2), "").expect(0, &[]);
+}
+
+#[test]
+fn clocks_excuse_neither_a_long_overlap_nor_one_on_a_single_machine() {
+    let [a, b] = early_handover(2);
+    let later = |who, from| joined(&tenure(MILLIS, who, from, from + 3_000));
+    let after_a_small_one = [a.clone() + &later("a", 10_000), b.clone() + &later("b", 11_000)];
+    check_files(&after_a_small_one, "").expect(1, &["overlap for 1s 996ms"]);
+    check_files(&[later("a", 10_000), later("b", 10_010)], "").expect(1, &[]);
+    check_files(&[a + &b, later("c", 10_000)], "").expect(1, &["overlap for 2ms"]);
+}
+
 #[test]
 fn the_unit_of_time_is_inferred_or_asked_for() {
     let dies = |form| joined(&[&tenure(form, "a", 0, 0)[..2], &tenure(form, "b", 12_000, 13_000)].concat());

@@ -5,6 +5,7 @@ use fencepost_history::read::{
     printable,
 };
 use fencepost_history::{HistoryOwnerId, HistoryRules, HistoryVerdict, NameTable, ObjectId, Report, Stamp};
+use fencepost_model::Span;
 use fencepost_sweep::Exit;
 
 /// The result of checking a history file: its verdicts, and the names and options needed to print them.
@@ -34,6 +35,14 @@ pub struct Checked {
     pub(super) keys: NameTable,
     pub(super) skipped: Skipped,
     pub report: Report,
+    /// `None` unless a violation is unclear only because no clock error was stated.
+    pub clock_doubt: Option<ClockDoubt>,
+}
+
+/// The properties that are broken if all clocks are exact, but may hold if they differ by up to `error`.
+pub struct ClockDoubt {
+    pub error: Span,
+    pub properties: Vec<&'static str>,
 }
 
 /// The name of the input in messages.
@@ -76,7 +85,13 @@ impl Checked {
             keys,
             skipped,
             report,
+            clock_doubt: None,
         }
+    }
+
+    /// Whether real times of several machines were merged, and nobody has said how far their clocks may differ.
+    pub fn has_unknown_clocks(&self) -> bool {
+        self.is_sorted && !self.is_unit_open && !self.rules.order_shows_beliefs
     }
 
     /// The names of the files, for people.

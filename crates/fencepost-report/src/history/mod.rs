@@ -8,4 +8,4 @@ pub mod junit;
 mod story;
 pub mod text;
 
-pub use checked::{Checked, display_name};
+pub use checked::{Checked, ClockDoubt, display_name};

@@ -1,6 +1,6 @@
 //! Describes verdicts and counter-examples in words.
 
-use super::Checked;
+use super::{Checked, ClockDoubt};
 use crate::formatting::list;
 use fencepost_history::{
     Action, Certainty, CitedEvent, CounterExample, HistoryVerdict, LeaseTerm, Phase, PropertyVerdict,
@@ -32,8 +32,23 @@ pub(super) fn why(checked: &Checked, row: &PropertyVerdict) -> String {
         }
         HistoryVerdict::Holds | HistoryVerdict::NotOffered => String::new(),
         HistoryVerdict::Violated(example) => describe_violation(checked, example),
-        HistoryVerdict::Unclear(doubt) => explain_uncertainty(checked, doubt),
+        HistoryVerdict::Unclear(doubt) => {
+            let clocks = checked.clock_doubt.as_ref().filter(|it| it.properties.contains(&row.property));
+            match (doubt, clocks) {
+                (Uncertainty::Possible(example), Some(clocks)) => blame_clocks(checked, example, clocks),
+                _ => explain_uncertainty(checked, doubt),
+            }
+        }
     }
+}
+
+fn blame_clocks(checked: &Checked, example: &CounterExample, clocks: &ClockDoubt) -> String {
+    format!(
+        "possibly {}; the clocks of two machines can be {} apart, which would explain it: state your own bound, as in \
+         `--clock-error 5ms`, or `--clock-error 0s` for one machine",
+        describe_violation(checked, example),
+        clocks.error
+    )
 }
 
 fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {

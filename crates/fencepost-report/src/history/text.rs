@@ -81,6 +81,7 @@ fn head(checked: &Checked) -> String {
         LeaseTerm::Of(span) => format!("lease {span}"),
     };
     let clocks = match rules.clock_error {
+        None if checked.clock_doubt.is_some() => "clock error unknown".to_owned(),
         None if checked.is_sorted => "clocks taken as exact".to_owned(),
         None if checked.trusts_lines => "lines in their true order, as --order says".to_owned(),
         None => "lines in their true order".to_owned(),

@@ -1,7 +1,7 @@
 //! Reads and judges a history, as often as it takes to be sure of the verdict.
 
 use super::input::{self, Input};
-use super::{CheckArgs, refused};
+use super::{CheckArgs, clocks, refused};
 use fencepost_history::read::{
     EventOrder, OtherGuess, ReadError, ReadOptions, Reader, WrittenTime, printable,
 };
@@ -17,7 +17,7 @@ pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, R
     let mut options = args.reading.options();
     options.file_names = short_names(&args.files);
     options.sort = inputs.len() > 1 && options.order != Some(EventOrder::Lines);
-    let mut checked = judge_once(args, inputs, &mut options)?;
+    let mut checked = judge_once(args, inputs, &mut options, None)?;
     let exit = checked.exit();
     let is_doubtful = match exit {
         Exit::AsExpected | Exit::NothingSelected => true,
@@ -34,7 +34,7 @@ pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, R
         let mut options = options.clone();
         options.fields.push(guess.other.clone());
         // A guess under which the history cannot be read is wrong.
-        let Ok(other) = judge_once(args, inputs, &mut options) else { continue };
+        let Ok(other) = judge_once(args, inputs, &mut options, None) else { continue };
         let differs = match exit {
             Exit::AsExpected => has_overlap(&other.report),
             // A field that no two owners share, such as the id of a request, would excuse any overlap.
@@ -43,6 +43,10 @@ pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, R
         if differs {
             return Err(refused(args, &question(guess, exit == Exit::AsExpected)));
         }
+    }
+    if exit == Exit::Unexpected && checked.has_unknown_clocks() {
+        let lenient = judge_once(args, inputs, &mut options, Some(clocks::ORDINARY_ERROR))?;
+        clocks::excuse(&mut checked, &lenient.report, inputs, &options);
     }
     // Without the written times, the verdict stands, and times are shown as numbers.
     checked.written = written_times(inputs, options, &checked.report).unwrap_or_default();
@@ -94,12 +98,18 @@ fn written_times(
 }
 
 /// Judges the history in one pass if that is enough. Reads it again if it has to be sorted or searched.
-fn judge_once(args: &CheckArgs, inputs: &mut [Input], options: &mut ReadOptions) -> Result<Checked, Refused> {
+/// `assumed_error` is a clock error that the user has not stated.
+fn judge_once(
+    args: &CheckArgs,
+    inputs: &mut [Input],
+    options: &mut ReadOptions,
+    assumed_error: Option<Span>,
+) -> Result<Checked, Refused> {
     let mut search = false;
     loop {
         let sources = inputs.iter_mut().map(Input::text).collect::<Result<_, _>>()?;
         let mut reader = Reader::open_all(sources, options).map_err(|error| refused(args, &error))?;
-        let judged = judge_events(args, &mut reader, search);
+        let judged = judge_events(args, &mut reader, search, assumed_error);
         if reader.needs_sorting() && !options.sort {
             options.sort = true;
             continue;
@@ -119,6 +129,7 @@ fn judge_events(
     args: &CheckArgs,
     reader: &mut Reader<'_>,
     search: bool,
+    assumed_error: Option<Span>,
 ) -> Result<(HistoryRules, Report), Refused> {
     let unreadable = |refusal: ReadError| refused(args, &refusal);
     let model = match args.model {
@@ -136,7 +147,8 @@ fn judge_events(
         ..HistoryRules::of(model)
     };
     // The smallest clock error leaves the order of equal times open.
-    let clock_error = rules.clock_error.max(reader.has_tied_handover().then_some(Span(1)));
+    let least_error = reader.has_tied_handover().then_some(Span(1));
+    let clock_error = rules.clock_error.or(assumed_error).max(least_error);
     let report = judge_all(reader, HistoryRules { clock_error, ..rules }).map_err(unreadable)?;
     // Durations this short are meant for times that count steps.
     let is_real = |span: Span| span.as_nanos() >= 1_000_000;

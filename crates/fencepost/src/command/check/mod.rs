@@ -1,5 +1,6 @@
 //! `fencepost check`: judges a history that was recorded elsewhere.
 
+mod clocks;
 mod input;
 mod judging;
 
@@ -31,7 +32,8 @@ pub(crate) struct CheckArgs {
     /// Duration of a lease, such as `10s`, or `none` if the lock is held until released
     #[arg(long, value_name = "DUR|none", value_parser = lease)]
     pub lease: Option<LeaseTerm>,
-    /// Largest difference between two clocks, such as `50ms` [default: clocks are exact]
+    /// Largest difference between two clocks, such as `50ms` [default: unknown; an overlap of up to
+    /// 100ms between machines is unclear]
     #[arg(long, value_name = "DUR")]
     pub clock_error: Option<Span>,
     /// Longest time from the end of a call to its line, if no line is written before the call
