@@ -36,6 +36,14 @@ fn only_a_lock_on_several_servers_outlasts_the_loss_of_one() {
     assert!(loss("raft").downtime.is_some_and(|it| (500..4_000).contains(&it.as_millis())));
 }
 
+/// About one of 15 losses of Raft's leader needs a second attempt, which takes twice as long.
+#[test]
+fn a_rare_slow_recovery_does_not_set_the_time_of_a_lost_server() {
+    let stop = StopFlag::new();
+    let loss = ServerLoss::of(what_if(&stop), &usual("raft")).unwrap();
+    assert!(loss.nine_of_ten().is_some_and(|it| (1_000..1_500).contains(&it.as_millis())), "{loss:?}");
+}
+
 #[test]
 fn raft_is_as_careful_with_a_slow_grant_as_redis() {
     let stop = StopFlag::new();

@@ -3,6 +3,7 @@
 use crate::support::{CATALOGUE, ROOT, TempProject};
 use fencepost::ScenarioIndex;
 use fencepost_job::{JobAnswer, Tolerated};
+use fencepost_model::Span;
 use fencepost_report::page::{DataSheets, LoadedRun, short_answer};
 use fencepost_sweep::store::StoredSweep;
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
@@ -62,6 +63,21 @@ fn one_lock_gets_its_margins_and_the_settings_that_widen_them() {
             "persistence none → aof-always gives no damage",
         ],
     );
+}
+
+#[test]
+fn only_a_time_that_was_measured_so_is_given_for_nine_of_ten_runs() {
+    let with_percentile = |percentile| {
+        edited("two-locks", |answer| {
+            let facts = answer.rows.iter_mut().flat_map(|row| &mut row.facts);
+            for loss in facts.flat_map(|facts| &mut facts.server_loss) {
+                loss.downtime = Some(Span::from_millis(1_100));
+                loss.percentile = percentile;
+            }
+        })
+    };
+    assert_says(&with_percentile(Some(90)), &["a lost server (9 of 10 runs) for ≤ 1.1 s"]);
+    assert_says(&with_percentile(None), &["the loss of a server for 1.1 s"]);
 }
 
 #[test]

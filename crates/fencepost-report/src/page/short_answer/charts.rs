@@ -1,6 +1,6 @@
 //! The charts of a comparison: each lock's safe range for each fault, and its grants while a server is lost.
 
-use super::lock_table::{LockTable, TWO_HOLDERS, cost, server_loss, weakest};
+use super::lock_table::{LockTable, TWO_HOLDERS, cost, server_loss_in_words, weakest};
 use crate::formatting::{as_set, counted, with_units_joined};
 use crate::grid::margin;
 use crate::page::plot::{COLOURS, Curve, Panel, PlotAxis};
@@ -69,7 +69,7 @@ pub(super) fn grants(job: &JobAnswer) -> Markup {
         ul.key { @for (series, (row, _)) in losses.iter().enumerate() { li {
             span class={ "swatch bs" (series) } {} (row.name)
             @for facts in row.facts.iter().filter(|_| !job.compares_locks) {
-                ": no grant " (server_loss(facts).0) ". Servers; messages; time of an acquire: " (cost(facts).0)
+                ": no grant " (server_loss_in_words(facts)) ". Servers; messages; time of an acquire: " (cost(facts).0)
             }
         } } }
     } } }

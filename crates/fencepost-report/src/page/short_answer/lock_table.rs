@@ -4,7 +4,7 @@ use crate::formatting::in_words;
 use crate::grid::margin;
 use crate::grid::words::Tone;
 use fencepost_explore::grid::{FaultFamily, Outage};
-use fencepost_job::{FamilyMargin, JobAnswer, LockFacts, RowAnswer, Tokens, Tolerated};
+use fencepost_job::{FamilyMargin, JobAnswer, LockFacts, RowAnswer, ServerLoss, Tokens, Tolerated};
 
 pub(super) const COMPARISON: &str = "How do the locks differ?";
 pub(super) const TWO_HOLDERS: &str = "Two clients hold the lock after";
@@ -58,7 +58,7 @@ impl<'a> LockTable<'a> {
         let mut rows = Vec::from_iter(faults.iter().map(of_fault));
         rows.extend(job.kind.has_data().then(|| of_fact(None, "Fencing protects the data", tokens)));
         rows.extend([
-            of_fact(Some(NO_GRANT), "the loss of a server", server_loss),
+            of_fact(Some(NO_GRANT), loss_label(&locks), server_loss),
             of_fact(Some(NO_GRANT), "the holder's death", dead_holder),
             of_fact(None, "Servers; messages; time", cost),
         ]);
@@ -102,11 +102,28 @@ fn tokens(facts: &LockFacts) -> (String, Tone) {
     }
 }
 
-pub(super) fn server_loss(facts: &LockFacts) -> (String, Tone) {
-    match facts.server_loss.as_ref().map(|loss| loss.downtime) {
-        None => (NOT_MEASURED.to_owned(), Tone::Neutral),
-        Some(None) => ("until it is back".to_owned(), Tone::Bad),
-        Some(Some(length)) => (format!("for {}", Outage::Lasts(length)), Tone::Neutral),
+fn loss_label(locks: &[&RowAnswer]) -> &'static str {
+    let mut losses = locks.iter().flat_map(|lock| &lock.facts).flat_map(|facts| &facts.server_loss);
+    match losses.any(|loss| loss.nine_of_ten().is_some()) {
+        true => "a lost server (9 of 10 runs)",
+        false => "the loss of a server",
+    }
+}
+
+fn server_loss(facts: &LockFacts) -> (String, Tone) {
+    let Some(loss) = &facts.server_loss else { return (NOT_MEASURED.to_owned(), Tone::Neutral) };
+    match (loss.nine_of_ten(), loss.downtime) {
+        (Some(length), _) => (format!("for ≤ {}", Outage::Lasts(length)), Tone::Neutral),
+        (None, Some(length)) => (format!("for {}", Outage::Lasts(length)), Tone::Neutral),
+        (None, None) => ("until it is back".to_owned(), Tone::Bad),
+    }
+}
+
+/// The time without a grant, for a sentence outside the table.
+pub(super) fn server_loss_in_words(facts: &LockFacts) -> String {
+    match facts.server_loss.as_ref().and_then(ServerLoss::nine_of_ten) {
+        Some(length) => format!("for at most {} in 9 of 10 runs", Outage::Lasts(length)),
+        None => server_loss(facts).0,
     }
 }
 

@@ -2,7 +2,7 @@
 
 use super::assumed::MISTAKES;
 use super::choice::against_safe_row;
-use super::lock_table::server_loss;
+use super::lock_table::server_loss_in_words;
 use super::{LIMITS, ShortAnswer, fixes, operations, picks};
 use crate::formatting::{distinct, list, markdown_sentence as text};
 use crate::grid::margin::tolerated;
@@ -46,7 +46,7 @@ impl ShortAnswer<'_> {
         let row = &job.rows[index];
         let mut all = Vec::from_iter(two_holders(job, row));
         let after_loss =
-            job.facts_of(row).filter(|facts| facts.server_loss.is_some()).map(|facts| server_loss(facts).0);
+            job.facts_of(row).filter(|facts| facts.server_loss.is_some()).map(server_loss_in_words);
         all.extend(
             after_loss.map(|time| format!("After the loss of a server, nobody gets the lock {time}.")),
         );
