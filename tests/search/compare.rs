@@ -161,7 +161,7 @@ fn wrong_numbers_and_names_are_refused_and_nothing_is_written() {
         ("redis --servers 0", "--servers"),
         ("redls", "did you mean `redis`?"),
         ("redlock-fenced", "has no fencing tokens"),
-        ("redis raft --servers 99", "`raft` cannot take `--servers 99`"),
+        ("redis raft --servers 99", "`raft` cannot take `--servers 99`: it can have at most 9 servers"),
         ("coordinator --servers 5", "it has 1 server"),
         ("redis consul-lock --lease 1s", "`consul-lock` cannot take `--lease 1s`"),
         ("sql-row --lease 1s", "it has no lease"),

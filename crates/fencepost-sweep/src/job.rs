@@ -34,20 +34,32 @@ pub fn apply_job(
                 continue;
             }
             let refusal = format!("`{}` cannot take `{typed}`", lock.name);
+            let limit = exceeded_limit(lock, wanted, vocabulary);
             let keeps_model = |it: Variant| it.preset.is_some() || it.descriptor.name == lock.descriptor.name;
             if usual.iter().all(|value| lock.adjusted(*value, vocabulary).is_some_and(keeps_model)) {
                 let name = lock.preset.as_ref().map_or(lock.descriptor.name, |chosen| chosen.preset.name);
                 let help = format!("choose another value; `fencepost explain {name}` shows its settings");
-                let reason = lock.objection(wanted).map(|it| format!(": {it}")).unwrap_or_default();
+                let reason = lock.objection(wanted).or(limit).map(|it| format!(": {it}")).unwrap_or_default();
                 return Err(Refused::bad(refusal + &reason, help));
             }
-            notes.push((index, format!("{refusal}: it {}", present(lock))));
+            let reason = limit.unwrap_or_else(|| format!("it {}", present(lock)));
+            notes.push((index, format!("{refusal}: {reason}")));
         }
         if let Some((_, note)) = notes.get(noted).filter(|_| notes.len() - noted == locks.len()) {
             return Err(Refused::bad(note, "leave that option out, or name another lock"));
         }
     }
     Ok(notes)
+}
+
+/// Names the largest number of servers that the lock can have, if more are wanted and the number is not fixed.
+fn exceeded_limit(lock: &Variant, wanted: Adjustment, vocabulary: &Vocabulary) -> Option<String> {
+    /// No lock can have more servers.
+    const CEILING: u64 = 32;
+    let Adjustment::Servers(count) = wanted else { return None };
+    let most =
+        (1..=CEILING).rfind(|count| lock.adjusted(Adjustment::Servers(*count), vocabulary).is_some())?;
+    (count > most && most > lock.server_count()).then(|| format!("it can have at most {most} servers"))
 }
 
 /// Names the times of a library that have followed these numbers; `None` if there are none.
