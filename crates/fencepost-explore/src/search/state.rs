@@ -101,14 +101,12 @@ impl SearchState {
         }
     }
 
-    /// Writes the file atomically, by renaming a temporary file.
+    /// Writes the file whole or not at all.
     pub fn write(&self, path: &Path) -> io::Result<()> {
         if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
             fs::create_dir_all(folder)?;
         }
-        let temporary = path.with_extension("new");
-        fs::write(&temporary, serde_json::to_vec(self).map_err(io::Error::other)?)?;
-        fs::rename(&temporary, path)
+        fencepost_sweep::whole_file::replace(path, &serde_json::to_vec(self)?)
     }
 
     /// Reads the progress of this search; `None` if the file does not exist.

@@ -12,6 +12,8 @@ const JUST: Span = Span::from_micros(1);
 
 #[derive(Clone, Copy, Hash)]
 pub(super) struct Latecomer {
+    /// The time at which the first server granted the holder's lease in the recorded run.
+    granted: Span,
     /// The earliest arrival at which its first request finds the holder's lease on a server, in the recorded run.
     finds_lease: Span,
     /// The time of the holder's last write in the recorded run.
@@ -50,6 +52,7 @@ impl Latecomer {
         let reaches_server =
             run.places.iter().find(is_request).map_or(Span::ZERO, |it| it.at.since(Instant::START + arrived));
         Latecomer {
+            granted: granted.since(Instant::START).max(JUST),
             finds_lease: granted.since(Instant::START).saturating_sub(reaches_server) + JUST,
             last_write: last_write.since(Instant::START),
             gets_lock: needs(rival.granted),
@@ -65,8 +68,7 @@ impl Latecomer {
     }
 
     /// The arrivals that are just in time for the overruns of an earlier run, each with the harm that it may do.
-    /// Then it comes just after and just before the grant, because the rivals of some locks count the lease from when they
-    /// first see it.
+    /// Then it comes around the grant, because the rivals of some locks count the lease from when they first see it.
     pub fn arrivals_for(self, overruns: Overruns, plan: &Plan, began: Option<Instant>) -> Vec<(Harm, Span)> {
         let all =
             [(Harm::Data, overruns.write, self.reads), (Harm::Exclusion, overruns.belief, self.gets_lock)];
@@ -74,7 +76,7 @@ impl Latecomer {
             Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
         };
         let just_in_time = all.into_iter().filter_map(arrival);
-        let around_grant = [self.finds_lease, self.finds_lease.saturating_sub(JUST + JUST).max(JUST)];
+        let around_grant = [self.finds_lease, self.granted];
         let at_grant = just_in_time.clone().flat_map(|(harm, _)| around_grant.map(|time| (harm, time)));
         just_in_time.chain(at_grant).collect()
     }

@@ -6,6 +6,8 @@ use fencepost_model::{Link, Plan, Span};
 
 /// The latency of a rival that splits the votes, in millionths of the longest.
 const RACER_LATENCY: u64 = 950_000;
+/// That rival is slow for as long as this many messages take: a handshake, a request and its undoing.
+const RACE_MESSAGES: u64 = 6;
 
 /// The servers to which a kind of link is fast. They are the first ones of the plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -69,8 +71,8 @@ impl Layout {
         }
     }
 
-    /// The links of this plan that are not fast, each with this latency.
-    pub fn slow_links(self, plan: &Plan, latency: Span) -> Vec<Link> {
+    /// The links of this plan that are slower than `fastest`. `latency` is the longest.
+    pub fn slow_links(self, plan: &Plan, fastest: Span, latency: Span) -> Vec<Link> {
         let servers = Vec::from_iter(server_machines(plan));
         let far = |near: Near| servers.iter().copied().skip(near.count(servers.len()));
         let (holder, rivals) = plan.clients.split_first().expect("a plan has a client");
@@ -92,7 +94,8 @@ impl Layout {
         let mut all = links(pairs, latency, None);
         for racer in racers.iter().map(|it| it.name.as_str()) {
             let pairs = servers.iter().flat_map(|server| [(racer, *server), (*server, racer)]);
-            all.extend(links(pairs.collect(), latency.millionths(RACER_LATENCY), None));
+            all.extend(links(pairs.clone().collect(), latency.millionths(RACER_LATENCY), None));
+            all.extend(links(pairs.collect(), fastest, Some(latency.saturating_mul(RACE_MESSAGES))));
         }
         all
     }

@@ -195,7 +195,7 @@ impl Speed {
         if let Speed::ByLink(layout) = self
             && latency.min() < latency.max()
         {
-            add_links(plan, layout.slow_links(plan, latency.max()));
+            add_links(plan, layout.slow_links(plan, self.of(latency).max(), latency.max()));
         }
         plan.network.latency = self.of(&plan.network.latency);
         plan.disk.sync = self.of(&plan.disk.sync);
