@@ -57,6 +57,10 @@ impl Layout {
     pub const CORNERS: [Layout; 4] =
         [Layout::LATE_ANSWERS, Layout::LATE_MINORITY, Layout::BARE_MAJORITY, Layout::LATE_REQUESTS];
 
+    /// The layouts that a network may turn to while the lock is held. They can be too slow for a lock to grant anything.
+    pub const ONCE_HELD: [Layout; 2] =
+        [Layout::LATE_ANSWERS, Layout { requests: Near::None, ..Layout::LATE_ANSWERS }];
+
     /// Any layout. Each of its fields takes other bits of the number.
     pub fn of_bits(bits: u64) -> Layout {
         let near =
@@ -99,13 +103,6 @@ impl Layout {
         }
         all
     }
-}
-
-/// All links of a client that has got the lock at this time, each with this latency from then on.
-pub(super) fn links_once_held(plan: &Plan, holder: &str, granted: Span, latency: Span) -> Vec<Link> {
-    let others = plan.machines.iter().filter(|it| it.role != "client").map(|it| it.name.as_str());
-    let pairs = others.flat_map(|other| [(holder, other), (other, holder)]);
-    links(pairs.collect(), latency, Some(granted))
 }
 
 fn links(pairs: Vec<(&str, &str)>, latency: Span, since: Option<Span>) -> Vec<Link> {

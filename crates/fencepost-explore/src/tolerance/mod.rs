@@ -13,7 +13,7 @@
 //! | --- | --- |
 //! | `faults.rs` | the faults that the search may use, and their ranges |
 //! | `stage.rs` | the clients and the length of a run |
-//! | `layout.rs` | the links that are slow, while all others are fast |
+//! | `layout.rs`, `slowed_holders.rs` | the links that are slow while all others are fast, and the tenures on them |
 //! | `tenures.rs` | the runs without these faults, and the tenures in them that are struck |
 //! | `latecomer.rs` | a rival that first asks at the worst moment |
 //! | `old_session.rs` | a holder whose work ends just before its session is renewed |
@@ -31,6 +31,7 @@ mod narrow;
 mod old_session;
 mod refute;
 mod runner;
+mod slowed_holders;
 mod stage;
 mod starts;
 mod survey;

@@ -2,7 +2,7 @@
 
 use super::ends::exchange;
 use super::faults::{duration, is_crash};
-use super::layout::{Layout, links_once_held};
+use super::layout::Layout;
 use crate::search::{SearchTarget, names_any_client};
 use fencepost_model::{Distribution, Fault, Link, Placement, Plan, PlannedFault, Span};
 use std::collections::BTreeSet;
@@ -39,8 +39,8 @@ pub(super) enum Speed {
     Drawn,
     /// Some links are slowest. The others and the disks are fastest.
     ByLink(Layout),
-    /// The holder's links become slowest once it has the lock. All else is fastest.
-    SlowOnceHeld,
+    /// Everything is fastest until the first grant. Then the links are as in `ByLink`.
+    OnceHeld(Layout),
 }
 
 pub(super) struct Stage {
@@ -151,12 +151,27 @@ impl Stage {
         is_slowest && *written != Speed::Uneven.of(written) || self.has_slowed_links(plan)
     }
 
-    /// Gives all links of a holder the longest latency from its grant on.
-    pub fn slow_down(&self, plan: &mut Plan, holder: &str, granted: Span) {
-        let latency = &self.written.network.latency;
-        if latency.min() < latency.max() {
-            add_links(plan, links_once_held(plan, holder, granted, latency.max()));
+    /// Gives the slow links of a layout the longest latency, from the start or from this time. The links that the scenario
+    /// gives a latency keep it.
+    pub fn slow_down(&self, plan: &mut Plan, layout: Layout, since: Option<Span>) {
+        let written = &self.written.network;
+        let (fastest, longest) = (Speed::Fastest.of(&written.latency).max(), written.latency.max());
+        let is_written =
+            |link: &Link| written.links.iter().any(|it| (&it.from, &it.to) == (&link.from, &link.to));
+        let mut links = layout.slow_links(plan, fastest, longest);
+        links.retain(|link| fastest < longest && !is_written(link));
+        plan.network
+            .links
+            .extend(links.into_iter().map(|link| Link { since: link.since.max(since), ..link }));
+    }
+
+    /// Sets the times of a plan that has those of the scenario. Only a run shows when the links of `OnceHeld` turn slow.
+    pub fn set_speed(&self, plan: &mut Plan, speed: Speed) {
+        if let Speed::ByLink(layout) = speed {
+            self.slow_down(plan, layout, None);
         }
+        plan.network.latency = speed.of(&plan.network.latency);
+        plan.disk.sync = speed.of(&plan.disk.sync);
     }
 
     pub fn has_slowed_links(&self, plan: &Plan) -> bool {
@@ -189,35 +204,16 @@ impl Stage {
 }
 
 impl Speed {
-    /// The links of `SlowOnceHeld` are left to [`Stage::slow_down`], because only a run shows who holds the lock when.
-    pub fn apply_to(self, plan: &mut Plan) {
-        let latency = &plan.network.latency;
-        if let Speed::ByLink(layout) = self
-            && latency.min() < latency.max()
-        {
-            add_links(plan, layout.slow_links(plan, self.of(latency).max(), latency.max()));
-        }
-        plan.network.latency = self.of(&plan.network.latency);
-        plan.disk.sync = self.of(&plan.disk.sync);
-    }
-
     fn of(self, times: &Distribution) -> Distribution {
         match self {
             Speed::Uneven if times.min() < times.max() => Distribution::uniform(times.min(), times.max()),
             Speed::Drawn | Speed::Uneven => times.clone(),
             Speed::Slowest => Distribution::constant(times.max()),
-            Speed::Fastest | Speed::ByLink(_) | Speed::SlowOnceHeld => {
+            Speed::Fastest | Speed::ByLink(_) | Speed::OnceHeld(_) => {
                 Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max()))
             }
         }
     }
-}
-
-/// The links that the scenario gives a latency keep it.
-fn add_links(plan: &mut Plan, mut links: Vec<Link>) {
-    let written = &plan.network.links;
-    links.retain(|link| written.iter().all(|it| (&it.from, &it.to) != (&link.from, &link.to)));
-    plan.network.links.extend(links);
 }
 
 /// Lets clients stay away for longer, if they never leave and their work is a tiny part of the run. Otherwise nearly all

@@ -8,7 +8,7 @@ use super::layout::Layout;
 use super::runner::Runner;
 use super::stage::{Cast, Speed};
 use super::starts::{Action, Actor, Phase, Start, Turn};
-use super::{Sizes, old_session};
+use super::{Sizes, old_session, slowed_holders};
 use crate::search::names_any_client;
 use fencepost_model::{Distribution, EventKind, Instant, Plan, PlannedFault, PointKind, Span, TenureEvent};
 use fencepost_sim::RunResult;
@@ -100,11 +100,11 @@ pub(super) struct Tenure {
     /// The kinds of events in its run.
     pub usual: BTreeSet<EventId>,
     /// The time at which the lock was first granted in its run; `None` if it never was.
-    first_grant: Option<Span>,
+    pub first_grant: Option<Span>,
     released: Instant,
     shape: Shape,
     /// The part of the lease that was left when the holder released the lock, in hundredths.
-    left: u64,
+    pub left: u64,
 }
 
 /// Tenures of one shape stand for each other.
@@ -149,7 +149,7 @@ impl Tenures {
         }
         if !is_sampled {
             all.extend(old_session::before_renewal(runner)?);
-            all.extend(slowed_holders(runner)?);
+            all.extend(slowed_holders::record_all(runner)?);
         }
         let mut chosen: BTreeMap<Shape, usize> = BTreeMap::new();
         for (index, tenure) in all.iter().enumerate() {
@@ -251,31 +251,6 @@ impl Tenure {
     }
 }
 
-/// A tenure for each corner of the layouts, if that has links of its own and lets the slowed client get the lock. A holder
-/// that renews also meets a network on which it would not have got the lock.
-fn slowed_holders(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
-    let once_held = runner.target.variant.renewal().map(|_| Speed::SlowOnceHeld);
-    let mut all: Vec<Tenure> = Vec::new();
-    for speed in Layout::CORNERS.map(Speed::ByLink).into_iter().chain(once_held) {
-        if runner.is_over() {
-            break;
-        }
-        let splits_votes = matches!(speed, Speed::ByLink(layout) if layout.splits_votes);
-        if splits_votes && runner.target.variant.server_count() < 2 {
-            continue;
-        }
-        let rivals = Rivals::Latecomer(if splits_votes { 2 } else { 1 });
-        let tenure = record(runner, 0, Recipe { speed, work: Work::Longest, rivals })?;
-        let plan = &tenure.world.plan;
-        let is_new = all.iter().all(|it| it.world.plan.network != plan.network);
-        let is_slowed = runner.stage.has_slowed_links(plan) && tenure.client == plan.clients[0].name;
-        if is_new && is_slowed && tenure.first_grant.is_some() {
-            all.push(tenure);
-        }
-    }
-    Ok(all)
-}
-
 /// A tenure like one of this recipe, with other luck for each number. `None` if the search is over.
 pub(super) fn further_tenure(
     runner: &mut Runner<'_>,
@@ -312,7 +287,7 @@ pub(super) fn tenure_with_luck(
 }
 
 /// Records one run, and returns the tenure in it that faults strike.
-fn record(runner: &mut Runner<'_>, seed: u64, recipe: Recipe) -> Result<Tenure, String> {
+pub(super) fn record(runner: &mut Runner<'_>, seed: u64, recipe: Recipe) -> Result<Tenure, String> {
     record_with_run(runner, seed, recipe).map(|(tenure, _)| tenure)
 }
 
@@ -325,15 +300,13 @@ pub(super) fn record_with_run(
     let mut world = Arc::new(world);
     let faults = Vec::from_iter(fixed.iter().map(|fault| fault.sized(fault.range(Sizes::Written).1)));
     let mut run = runner.record(&Candidate::unaimed(world.clone(), faults.clone()))?;
-    let mut turns = Turn::all_in(&run);
-    let mut index = struck_turn(runner, &world, &run, &turns, rivals);
-    if speed == Speed::SlowOnceHeld {
-        let (holder, granted) = (turns[index].client(&run), turns[index].granted.since(Instant::START));
-        world = Arc::new(world.changed(|plan| runner.stage.slow_down(plan, holder, granted)));
+    if let Speed::OnceHeld(layout) = speed {
+        let granted = Turn::all_in(&run)[0].granted.since(Instant::START);
+        world = Arc::new(world.changed(|plan| runner.stage.slow_down(plan, layout, Some(granted))));
         run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
-        turns = Turn::all_in(&run);
-        index = index.min(turns.len() - 1);
     }
+    let turns = Turn::all_in(&run);
+    let index = struck_turn(runner, &world, &run, &turns, rivals);
     let arrived = world.plan.workload.last_arrives.filter(|_| matches!(rivals, Rivals::Latecomer(_)));
     let late_turn = turns.get(rivals.tenures() as usize).zip(arrived);
     if let Some((late_turn, arrived)) = late_turn {
@@ -420,7 +393,7 @@ fn draw_world(
         let tenure = stage.start.min(FIRST_GRANT) + plan.workload.hold.max();
         plan.workload.last_arrives = Some(tenure.saturating_mul(tenures.into()));
     }
-    speed.apply_to(&mut plan);
+    stage.set_speed(&mut plan, speed);
     let mut world = runner.world(plan, cast);
     world.recipe = Some(Recipe { speed, work, rivals });
     (world, fixed)
@@ -448,8 +421,8 @@ pub(super) fn draw_crowd(runner: &Runner<'_>, number: u64) -> (World, Vec<Planne
         _ => Distribution::constant(hold.min()),
     };
     match (is_chosen(2), is_chosen(3)) {
-        (true, true) => Speed::Slowest.apply_to(&mut plan),
-        (true, false) => Speed::Uneven.apply_to(&mut plan),
+        (true, true) => stage.set_speed(&mut plan, Speed::Slowest),
+        (true, false) => stage.set_speed(&mut plan, Speed::Uneven),
         (false, _) => {}
     }
     stage.thin_out(&mut plan);

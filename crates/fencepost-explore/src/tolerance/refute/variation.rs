@@ -265,11 +265,11 @@ impl Drawer<'_, '_> {
     fn other_speed(&mut self, lead: &Candidate) -> Option<Candidate> {
         let by_link = Speed::ByLink(Layout::of_bits(self.dice.between(0, u32::MAX.into())));
         let speed = self.dice.pick([Speed::Fastest, Speed::Slowest, Speed::Uneven, Speed::Drawn, by_link])?;
-        let written = &self.runner.stage.written;
+        let stage = &self.runner.stage;
         Some(lead.in_world(lead.world.changed(|plan| {
-            plan.network = written.network.clone();
-            plan.disk = written.disk.clone();
-            speed.apply_to(plan);
+            plan.network = stage.written.network.clone();
+            plan.disk = stage.written.disk.clone();
+            stage.set_speed(plan, speed);
         })))
     }
 
