@@ -178,7 +178,7 @@ impl Rules {
             is_store_hidden: false,
             needs,
             features,
-            call_time: (plan.network.longest_latency() + plan.disk.sync.max())
+            call_time: (plan.network.longest_latency() + plan.disk.longest_sync())
                 .saturating_mul(MESSAGES_PER_CALL),
             obeys_deadline: plan.workload.obeys_deadline,
             has_readers: plan.workload.has_readers(),
@@ -339,7 +339,7 @@ mod tests {
                 retransmit: Span::ZERO,
                 give_up: Span::ZERO,
             },
-            disk: DiskPlan { sync: Distribution::constant(Span::ZERO) },
+            disk: DiskPlan { sync: Distribution::constant(Span::ZERO), machines: Vec::new() },
             workload: WorkloadPlan { obeys_deadline: false, ..WorkloadPlan::default() },
             faults: vec![PlannedFault { name: "1".into(), place: Placement::At(Span::ZERO), what: fault }],
             length: Span::from_secs(10),

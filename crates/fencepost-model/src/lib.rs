@@ -92,8 +92,8 @@ pub use lock_kind::LockKind;
 pub use log_change::LogChange;
 pub use mode::{Gate, Mode};
 pub use plan::{
-    Budget, CaseId, ClientPlan, DiskPlan, Link, MachinePlan, NetworkPlan, PLAN_FORMAT, Plan, VariantPlan,
-    WorkloadPlan,
+    Budget, CaseId, ClientPlan, DiskPlan, Link, MachineDisk, MachinePlan, NetworkPlan, PLAN_FORMAT, Plan,
+    VariantPlan, WorkloadPlan,
 };
 pub use preset::{MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, VERSION};
 pub use roster::{LockEntry, MachineEntry, OwnerEntry, ProcessEntry, ProcessRole, Roster};

@@ -11,7 +11,8 @@ use std::fmt;
 /// The version of the serialised form of [`Plan`]. Format 1 has no groups of targets, shapes or `flap`, and only a
 /// new client asks for the lock after its faults. Up to format 2, disks and TCP are kinder to programs, and no fault
 /// waits for an election. Up to format 3, TCP does not retransmit as Linux does. Up to format 4, idle periods
-/// postpone fewer timers. Up to format 5, no plan has `links`, `first-work-ends` or an opposed drift.
+/// postpone fewer timers. Up to format 5, no link or disk has its own speed, no drift is opposed, and the first work is
+/// like any other.
 pub const PLAN_FORMAT: u32 = 6;
 
 /// The name of a run: `scenario/variant@seed`.
@@ -98,7 +99,24 @@ pub struct ClientPlan {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct DiskPlan {
+    /// The time of a sync, unless `machines` has another.
     pub sync: Distribution,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub machines: Vec<MachineDisk>,
+}
+
+/// The disk of one machine, with a speed of its own.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+pub struct MachineDisk {
+    pub name: String,
+    pub sync: Span,
+}
+
+impl DiskPlan {
+    /// The longest time that a sync takes without a fault.
+    pub fn longest_sync(&self) -> Span {
+        self.machines.iter().map(|disk| disk.sync).fold(self.sync.max(), Span::max)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]

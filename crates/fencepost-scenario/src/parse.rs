@@ -28,7 +28,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let clients = Clients::read(top.section("clients", found), found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);
     let network = world::network(top.section("network", found), &targets, found);
-    let disk = world::disk(top.section("disk", found), found);
+    let disk = world::disk(top.section("disk", found), &targets, found);
     let (drift, skew) = world::clock(top.section("clock", found), found);
     let workload = workload::workload(top.section("workload", found), vocabulary, found);
     workload::of_variants(&top, &mut variants.valid, &workload, vocabulary, found);

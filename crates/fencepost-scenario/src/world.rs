@@ -1,9 +1,10 @@
 //! Reads the top-level keys and the sections for network, disks, clocks and budget.
 
+use crate::keys::TableSpec;
 use crate::section::{Section, wrong_type};
 use crate::target::Targets;
 use crate::{Diagnostics, SearchSettings, keys};
-use fencepost_model::{Budget, DiskPlan, Distribution, Link, NetworkPlan, Span};
+use fencepost_model::{Budget, DiskPlan, Distribution, Link, MachineDisk, NetworkPlan, Span};
 use std::ops::Range;
 
 pub(crate) fn network(
@@ -22,39 +23,49 @@ pub(crate) fn network(
     set(&mut network.latency, section.distribution("latency", errors));
     set(&mut network.retransmit, section.span("retransmit", errors));
     set(&mut network.give_up, section.span("give-up", errors));
-    set(&mut network.links, links(&section, targets, errors));
+    let links = tables(&section, "links", &keys::LINK, errors);
+    network.links = links.iter().filter_map(|it| link(it, targets, errors)).collect();
     network
 }
 
-fn links(network: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Vec<Link>> {
-    let value = network.get("links")?;
-    let Some(items) = value.get_ref().as_array() else {
-        return wrong_type(
-            "links",
-            "a list of tables",
-            "`[[network.links]]` with two brackets",
-            value,
-            errors,
-        );
-    };
-    let link = |item| {
-        let section = Section::of(&keys::LINK, item, errors)?;
-        let [from, to] =
-            ["from", "to"].map(|key| targets.machine(&section.required_word(key, errors)?, errors));
-        section.require("latency", errors)?;
-        let latency = section.span("latency", errors)?;
-        let since = section.span("since", errors);
-        Some(Link { from: from?, to: to?, latency, since })
-    };
-    Some(items.iter().filter_map(link).collect())
+/// The tables in the list under this key.
+fn tables<'a>(
+    parent: &Section<'a>,
+    key: &str,
+    spec: &'static TableSpec,
+    errors: &mut Diagnostics,
+) -> Vec<Section<'a>> {
+    let Some(value) = parent.get(key) else { return Vec::new() };
+    let example = format!("`{}` with two brackets", spec.name);
+    let items = value.get_ref().as_array();
+    let items = items.or_else(|| wrong_type(key, "a list of tables", &example, value, errors));
+    items.into_iter().flatten().filter_map(|item| Section::of(spec, item, errors)).collect()
 }
 
-pub(crate) fn disk(section: Option<Section<'_>>, errors: &mut Diagnostics) -> DiskPlan {
+fn link(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<Link> {
+    let [from, to] = ["from", "to"].map(|key| targets.machine(&section.required_word(key, errors)?, errors));
+    section.require("latency", errors)?;
+    let latency = section.span("latency", errors)?;
+    let since = section.span("since", errors);
+    Some(Link { from: from?, to: to?, latency, since })
+}
+
+pub(crate) fn disk(section: Option<Section<'_>>, targets: &Targets, errors: &mut Diagnostics) -> DiskPlan {
     let millis = Span::from_millis;
-    let sync = section.and_then(|section| section.distribution("sync", errors));
-    DiskPlan {
-        sync: sync.unwrap_or_else(|| Distribution::with_mean(Span::from_micros(200), millis(1), millis(20))),
-    }
+    let sync = Distribution::with_mean(Span::from_micros(200), millis(1), millis(20));
+    let mut disk = DiskPlan { sync, machines: Vec::new() };
+    let Some(section) = section else { return disk };
+    set(&mut disk.sync, section.distribution("sync", errors));
+    let machines = tables(&section, "machines", &keys::MACHINE_DISK, errors);
+    disk.machines = machines.iter().filter_map(|it| machine_disk(it, targets, errors)).collect();
+    disk
+}
+
+fn machine_disk(section: &Section<'_>, targets: &Targets, errors: &mut Diagnostics) -> Option<MachineDisk> {
+    let name = targets.machine(&section.required_word("name", errors)?, errors);
+    section.require("sync", errors)?;
+    let sync = section.span("sync", errors)?;
+    Some(MachineDisk { name: name?, sync })
 }
 
 /// Returns the largest drift in parts per million and the largest skew, in either direction.

@@ -63,6 +63,10 @@ fn place(table: &str, base: &Table) -> (String, Table) {
             let link = "[{ from = 'c1', to = 'resource', latency = '50ms' }]";
             ("network.links.".to_owned(), with(base, "network.links", link))
         }
+        "disk.machines" => {
+            let disk = "[{ name = 'redis', sync = '50ms' }]";
+            ("disk.machines.".to_owned(), with(base, "disk.machines", disk))
+        }
         "fault" => ("fault.".to_owned(), timed("at = '1s'")),
         "on" => ("fault.on.".to_owned(), timed("on = { event = 'acquired' }")),
         "at-point" => ("fault.at-point.".to_owned(), timed("at-point = { kind = 'send' }")),
@@ -122,6 +126,8 @@ fn values(path: &str) -> [&'static str; 2] {
         (_, "demote" | "raise-tokens" | "full" | "opposed") => ["false", "true"],
         (_, "who") if is_about_files(path) || is_about_servers(path) => ["'node-1'", "'node-2'"],
         ("network.links", _) => ["", "[{ from = 'c1', to = 'resource', latency = '50ms' }]"],
+        ("disk.machines", _) => ["", "[{ name = 'redis', sync = '50ms' }]"],
+        ("disk.machines.name", _) => ["'redis'", "'c1'"],
         ("network.links.from", _) => ["'c1'", "'c2'"],
         ("network.links.to", _) => ["'redis'", "'resource'"],
         ("workload.first-work-ends", _) => ["", "'3s'"],

@@ -186,6 +186,7 @@ fn trimmed(target: &SearchTarget<'_>, found: &FoundViolation) -> FoundViolation 
         attempt(&|plan| remove_clients(plan, std::slice::from_ref(&client.name)));
     }
     attempt(&|plan| plan.network.links = target.plan(0).network.links);
+    attempt(&|plan| plan.disk.machines = target.plan(0).disk.machines);
     attempt(&|plan| plan.disk = target.plan(0).disk);
     shortest
 }

@@ -246,11 +246,13 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
     let (latency, work) = (&plan.network.latency, &plan.workload);
     let (usual, share) = (&drawn.workload, |millionths: u32| Value::from(format!("{millionths}ppm")));
     let links = Value::try_from(&plan.network.links).expect("a link has only names and a time");
+    let disks = Value::try_from(&plan.disk.machines).expect("a disk has only a name and a time");
     let locks = if work.takes > 1 { "takes" } else { "locks" };
     for (table, key, value) in [
         ("network", "latency", (*latency != drawn.network.latency).then(|| range(latency))),
         ("network", "links", (plan.network.links != drawn.network.links).then_some(links)),
-        ("disk", "sync", (plan.disk != drawn.disk).then(|| range(&plan.disk.sync))),
+        ("disk", "sync", (plan.disk.sync != drawn.disk.sync).then(|| range(&plan.disk.sync))),
+        ("disk", "machines", (plan.disk.machines != drawn.disk.machines).then_some(disks)),
         ("workload", "use", (work.name != usual.name).then(|| work.name.clone().into())),
         ("workload", "ordered", (work.ordered != usual.ordered).then(|| work.ordered.into())),
         ("workload", "readers", (work.readers != usual.readers).then(|| share(work.readers))),

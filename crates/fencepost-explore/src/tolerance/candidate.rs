@@ -48,7 +48,7 @@ pub(super) struct Aim {
 impl World {
     pub fn new(mut plan: Plan, cast: Cast) -> World {
         plan.faults = Vec::new();
-        let id = Class::of((plan.key, plan.case.seed, &plan.workload, &plan.network));
+        let id = Class::of((plan.key, plan.case.seed, &plan.workload, &plan.network, &plan.disk));
         World { plan, cast, latecomer: None, recipe: None, id, is_seed: false }
     }
 
@@ -61,7 +61,14 @@ impl World {
     pub fn changed(&self, edit: impl FnOnce(&mut Plan)) -> World {
         let mut plan = self.plan.clone();
         edit(&mut plan);
-        let id = Class::of((plan.key, &plan.workload, &plan.network, plan.clients.len(), self.latecomer));
+        let id = Class::of((
+            plan.key,
+            &plan.workload,
+            &plan.network,
+            &plan.disk,
+            plan.clients.len(),
+            self.latecomer,
+        ));
         World { plan, id, is_seed: false, ..*self }
     }
 

@@ -75,6 +75,12 @@ impl Layout {
         }
     }
 
+    /// The servers whose disks are slow. They are far from the rivals, so only the holder may have to wait for them.
+    pub fn slow_disks(self, plan: &Plan) -> Vec<String> {
+        let servers = Vec::from_iter(server_machines(plan).map(str::to_owned));
+        servers[self.rivals.count(servers.len()).min(servers.len())..].to_vec()
+    }
+
     /// The links of this plan that are slower than `fastest`. `latency` is the longest.
     pub fn slow_links(self, plan: &Plan, fastest: Span, latency: Span) -> Vec<Link> {
         let servers = Vec::from_iter(server_machines(plan));

@@ -339,7 +339,7 @@ impl<'a> Runner<'a> {
     fn note_outage(&mut self, plan: &Arc<Plan>, run: &RunResult) {
         let outage = run.judgement.longest_outage;
         let has_grant = run.measures.as_ref().is_some_and(|it| !it.grants.is_empty());
-        let counts = has_grant && !self.stage.has_slowed_links(plan);
+        let counts = has_grant && !self.stage.is_slowed(plan);
         if counts && self.longest_outage.as_ref().is_none_or(|(known, _)| *known < outage) {
             self.longest_outage = Some((outage, plan.clone()));
         }

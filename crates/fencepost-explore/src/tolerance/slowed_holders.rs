@@ -32,6 +32,6 @@ fn slowed(runner: &mut Runner<'_>, speed: Speed, rivals: Rivals) -> Result<Optio
     }
     let tenure = record(runner, 0, Recipe { speed, work: Work::Longest, rivals })?;
     let plan = &tenure.world.plan;
-    let is_slowed = runner.stage.has_slowed_links(plan) && tenure.client == plan.clients[0].name;
+    let is_slowed = runner.stage.is_slowed(plan) && tenure.client == plan.clients[0].name;
     Ok((is_slowed && tenure.first_grant.is_some()).then_some(tenure))
 }

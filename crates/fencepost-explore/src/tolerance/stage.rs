@@ -4,7 +4,7 @@ use super::ends::exchange;
 use super::faults::{duration, is_crash};
 use super::layout::Layout;
 use crate::search::{SearchTarget, names_any_client};
-use fencepost_model::{Distribution, Fault, Link, Placement, Plan, PlannedFault, Span};
+use fencepost_model::{Distribution, Fault, Link, MachineDisk, Placement, Plan, PlannedFault, Span};
 use std::collections::BTreeSet;
 
 /// The number of owners in a crowd, beside those that a fault names or the lock admits at once.
@@ -37,7 +37,7 @@ pub(super) enum Speed {
     /// Slow ones are as frequent as fast ones.
     Uneven,
     Drawn,
-    /// Some links are slowest. The others and the disks are fastest.
+    /// Some links and disks are slowest, and the others are fastest.
     ByLink(Layout),
     /// Everything is fastest until the first grant. Then the links are as in `ByLink`.
     OnceHeld(Layout),
@@ -148,7 +148,7 @@ impl Stage {
     pub fn is_at_tail(&self, plan: &Plan) -> bool {
         let written = &self.written.network.latency;
         let is_slowest = plan.network.latency == Speed::Slowest.of(written);
-        is_slowest && *written != Speed::Uneven.of(written) || self.has_slowed_links(plan)
+        is_slowest && *written != Speed::Uneven.of(written) || self.is_slowed(plan)
     }
 
     /// Gives the slow links of a layout the longest latency, from the start or from this time. The links that the scenario
@@ -169,13 +169,19 @@ impl Stage {
     pub fn set_speed(&self, plan: &mut Plan, speed: Speed) {
         if let Speed::ByLink(layout) = speed {
             self.slow_down(plan, layout, None);
+            let slow_disk = |name| MachineDisk { name, sync: self.written.disk.sync.max() };
+            // A later entry counts, so the scenario's own stay in force.
+            let slow_disks = layout.slow_disks(plan).into_iter().map(slow_disk);
+            plan.disk.machines.splice(0..0, slow_disks);
         }
         plan.network.latency = speed.of(&plan.network.latency);
         plan.disk.sync = speed.of(&plan.disk.sync);
     }
 
-    pub fn has_slowed_links(&self, plan: &Plan) -> bool {
+    /// Whether the search has given links or disks a speed of their own.
+    pub fn is_slowed(&self, plan: &Plan) -> bool {
         plan.network.links.len() > self.written.network.links.len()
+            || plan.disk.machines.len() > self.written.disk.machines.len()
     }
 
     /// The number of the scenario's owners, up to those of a crowd.

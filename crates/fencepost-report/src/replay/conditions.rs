@@ -13,6 +13,11 @@ pub(super) fn sentences(plan: &Plan) -> Vec<String> {
         format!("{subject} took {} {}.", in_words(latency), ways(&same))
     };
     let mut all = Vec::from_iter(distinct(links.iter().map(period)).into_iter().map(of_period));
+    let disks = &plan.disk.machines;
+    all.extend(distinct(disks.iter().map(|disk| disk.sync)).into_iter().map(|sync| {
+        let names = disks.iter().filter(|disk| disk.sync == sync).map(|disk| &disk.name);
+        format!("Syncs took {} on {}.", in_words(sync), list(names))
+    }));
     all.extend(plan.workload.first_work_ends.map(|end| {
         format!("The first holder worked until {}, which stands for a queue of clients.", in_words(end))
     }));

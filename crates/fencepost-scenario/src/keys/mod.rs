@@ -80,7 +80,8 @@ const NTH: KeyType = KeyType::Count { min: 1, max: 1_000_000 };
 
 /// All tables of scenario files, in the order in which the documentation explains them.
 pub fn tables() -> Vec<TableSpec> {
-    let first = [TOP, CLIENTS, NETWORK, LINK, DISK, CLOCK, WORKLOAD, BUDGET, SEARCH, VARIANT, FAULT];
+    let first =
+        [TOP, CLIENTS, NETWORK, LINK, DISK, MACHINE_DISK, CLOCK, WORKLOAD, BUDGET, SEARCH, VARIANT, FAULT];
     let of_faults = FAULT.keys.iter().filter_map(KeySpec::table).copied();
     first.into_iter().chain(of_faults).chain([EXPECT, DISTRIBUTION]).collect()
 }

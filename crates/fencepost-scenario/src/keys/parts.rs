@@ -116,12 +116,24 @@ pub const LINK: TableSpec = TableSpec {
 pub const DISK: TableSpec = TableSpec {
     name: "[disk]",
     about: "The disks of servers, where their settings make them sync.",
-    keys: &[key(
-        "sync",
-        RANDOM_TIME,
-        "{ min = \"200us\", mean = \"1ms\", max = \"20ms\" }",
-        "how long a sync takes",
-    )],
+    keys: &[
+        key(
+            "sync",
+            RANDOM_TIME,
+            "{ min = \"200us\", mean = \"1ms\", max = \"20ms\" }",
+            "how long a sync takes",
+        ),
+        key("machines", Tables(&MACHINE_DISK), ABSENT, "the machines whose disks have another speed"),
+    ],
+};
+
+pub const MACHINE_DISK: TableSpec = TableSpec {
+    name: "[[disk.machines]]",
+    about: "The disk of one machine.",
+    keys: &[
+        key("name", Word(WordKind::Name), REQUIRED, "the machine, such as `node-3`"),
+        key("sync", ANY_TIME, REQUIRED, "the time that each sync takes"),
+    ],
 };
 
 pub const CLOCK: TableSpec = TableSpec {

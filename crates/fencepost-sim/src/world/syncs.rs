@@ -21,7 +21,9 @@ impl WorldState {
     fn schedule_sync(&mut self, machine: MachineId, number: u32) {
         let disk = &mut self.machines[machine].disk;
         let Some(slower) = disk.slowness() else { return disk.stuck.push(number) };
-        let takes = self.plan.disk.sync.constant_value().unwrap_or_else(|| {
+        let name = &self.plan.machines[machine.index()].name;
+        let of_machine = self.plan.disk.machines.iter().rfind(|it| it.name == *name).map(|it| it.sync);
+        let takes = of_machine.or(self.plan.disk.sync.constant_value()).unwrap_or_else(|| {
             let process = process_on(machine);
             let origin = self.draws.origins.process(process, self.machines[process].incarnation, 5);
             self.plan.disk.sync.quantile(self.draws.draw(DrawPurpose::Sync, origin, number))

@@ -9,7 +9,7 @@ use fencepost_model::{FaultKind, PlannedFault, Span, property_name};
 use std::collections::BTreeSet;
 
 /// An overrun can move a margin noticeably if it exceeds the margin divided by this.
-const NOTICEABLE: u64 = 33;
+pub(crate) const NOTICEABLE: u64 = 33;
 /// A margin has two digits, so one step can move it by itself divided by this.
 const LARGEST_STEP: u64 = 10;
 

@@ -8,7 +8,7 @@ mod patience;
 mod pool;
 mod variation;
 
-pub(super) use claim::{Claim, Margin, SafeSizes, Upheld};
+pub(super) use claim::{Claim, Margin, NOTICEABLE, SafeSizes, Upheld};
 
 use super::candidate::Candidate;
 use super::runner::{BATCH, Purpose, Runner};
