@@ -3,8 +3,7 @@
 use crate::{LockState, assumptions};
 use fencepost_model::property_name::PROPERTIES;
 use fencepost_model::{
-    Evidence, Instant, LeaseFlaw, Outcome, PropertyReport, Standing, TenureId, UnclearReason, Verdict,
-    Violation,
+    Evidence, Instant, PropertyReport, Standing, TenureId, UnclearReason, Verdict, Violation,
 };
 
 /// The maximum number of violations kept per property. Only violations that a broken assumption excuses are
@@ -24,8 +23,6 @@ pub struct Findings {
     /// The index in `reports` of the property whose checker is running now.
     pub(crate) current: usize,
     violations: Vec<Entry>,
-    /// The tenures that the lock, inside its claims, failed to renew or falsely reported as extended.
-    let_down: Vec<TenureId>,
 }
 
 #[derive(Debug)]
@@ -45,7 +42,6 @@ impl Findings {
             reports: Vec::with_capacity(PROPERTIES.len()),
             current: Findings::NO_PROPERTY,
             violations: Vec::new(),
-            let_down: Vec::new(),
         }
     }
 
@@ -63,16 +59,7 @@ impl Findings {
             return;
         }
         let property = self.reports[self.current].property;
-        let verdict = assumptions::check_claims(state, property, &evidence, tenures, &self.let_down);
-        if verdict == assumptions::AssumptionCheck::Inside {
-            self.let_down.extend(match evidence {
-                Evidence::Lease { tenure, flaw: LeaseFlaw::NotRenewed, .. } => Some(tenure),
-                Evidence::FalseReply { tag, outcome: Outcome::Extended { .. }, .. } => {
-                    state.tenure_of_guard(tag)
-                }
-                _ => None,
-            });
-        }
+        let verdict = assumptions::check_claims(state, property, &evidence, tenures);
         let broken = verdict.broken();
         let is_similar = |found: &Entry| {
             let known = &found.violation.evidence;

@@ -16,6 +16,10 @@ const OTHER_TIMEOUTS: [&str; 3] = ["call-timeout", "election-timeout", "ttl"];
 /// The requests of a whole call to a service with a leader: open a session, queue up, read, and take the lock.
 const REQUESTS_PER_CALL: u64 = 4;
 
+/// The number of contenders for votes that a random pause as long as one request keeps apart. With many more, their
+/// attempts split the votes again and again.
+const CONTENDERS_PER_REQUEST: u64 = 10;
+
 /// The servers and times that a lock needs, as its data sheet and its settings state them.
 #[derive(Clone, Debug, Default)]
 pub struct Needs {
@@ -59,15 +63,17 @@ impl Needs {
         let patience = has_leader.then_some(("patience", plan.workload.patience));
         // A sync waits for the one that is under way.
         let request = latency.saturating_mul(2 + 2 * rounds) + sync.saturating_mul(2 * rounds);
+        let contenders: u64 = plan.clients.iter().map(|client| client.owners.len() as u64).sum();
         let needed = |name| match name {
+            "retry-max" => request.saturating_mul(contenders.div_ceil(CONTENDERS_PER_REQUEST)),
             "patience" | "call-timeout" if has_leader => request.saturating_mul(REQUESTS_PER_CALL),
             _ => request,
         };
         let timeouts = REQUEST_TIMEOUTS.iter().chain(&OTHER_TIMEOUTS).filter_map(setting);
         let renewals_fit = timeouts.clone().all(|(name, limit)| needed(name) <= limit);
-        // Contenders that collect votes part only if their random pause can outlast a request.
+        // Contenders that collect votes part only if their random pause can outlast their requests.
         let collects_votes = (descriptor.quorum)(&plan.variant.settings) > 1;
-        let pause = setting(&"retry-max").filter(|(_, limit)| collects_votes && *limit < request);
+        let pause = setting(&"retry-max").filter(|(name, limit)| collects_votes && *limit < needed(*name));
         let tightest = timeouts
             .chain(patience)
             .chain(pause)

@@ -226,6 +226,12 @@ impl Rules {
         self.needs.request_timeout.unwrap_or_default().1
     }
 
+    /// Whether the lock has a lease that outlasts the renewal interval and one call.
+    pub(crate) fn has_time_to_renew(&self) -> bool {
+        let fits = |level: ServiceLevel| level.renewal.unwrap_or_default() + self.call_time < level.lease;
+        self.features.service_level.filter(ServiceLevel::has_lease).is_some_and(fits)
+    }
+
     #[doc(hidden)]
     pub fn has_lease_over(&self, length: Span) -> bool {
         self.needs.lease > length

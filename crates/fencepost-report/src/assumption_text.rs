@@ -49,6 +49,9 @@ fn describe(exceeded: &Exceeded) -> String {
         Assumption::TimelyAnswers if by == "nobody" => {
             format!("the round trips of a request exceed a time-out ({size})")
         }
+        Assumption::TimelyAnswers if by == "`retry-max`" => {
+            format!("{by} is too short to keep the requests of the contenders apart ({size})")
+        }
         Assumption::TimelyAnswers => format!("the round trips of a request exceed {by} ({size})"),
         Assumption::ShortTimeouts if by == "nobody" => {
             format!("the lock's time-outs allow a wait of {measured}")

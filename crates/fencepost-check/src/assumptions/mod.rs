@@ -1,11 +1,20 @@
 //! Decides whether a violation is inside the lock's claims, or which assumption was exceeded.
 //!
-//! A claim is a list of alternatives, and each alternative is a set of assumptions with limits.
-//! Every assumption has a measure, taken from the events up to and including the violation. Only
-//! the processes, nodes and links of the tenures in the evidence count, from the earlier tenure's
-//! acquire onwards; an unrelated pause elsewhere excuses nothing. A violation is outside the claims
-//! if every alternative has a measure above its limit that can have been part of the violation; `relevance`
-//! decides that.
+//! # The rule
+//!
+//! **A violation is outside the claims if, in every alternative of the claim, a fault that bears on the violation
+//! exceeds its limit.** The answer follows from the events of the run alone. It never depends on which other
+//! properties are checked, or on what they have reported.
+//!
+//! A claim is a list of alternatives, and each alternative is a set of assumptions with limits. A fault bears on a
+//! violation if all of these are true:
+//!
+//! | condition | file |
+//! |---|---|
+//! | It struck a process, a server or a link of the tenures in the evidence. | the measures below |
+//! | Its effect had not ended when the first of their acquires began. | `node`, `operation` |
+//! | It can have put a tenure into the state in which the other owner met it. | `relevance` |
+//! | It would also have done so under a lock that keeps up its leases. | `let_down` |
 //!
 //! # Measures
 //!
@@ -25,7 +34,7 @@
 //! | no wall step | steps of the wall clocks of the tenures' nodes | `clock` |
 //! | clocks of clients agree | the range of the errors of all clients' wall clocks, because any of them can take a lock over | `clock` |
 //! | session survives | tenures that ended with their session | `node` |
-//! | durable nodes | restarts after which the tenures' nodes lacked rows that they had before | `node` |
+//! | durable nodes | restarts after which a node lacked rows that it had before, for as long as that has an effect | `node` |
 //! | synchronous replication | state of the tenures lost in a failover or rolled back, and changes or answers of a replaced primary | `node` |
 //! | no eviction, no forced release | state of the tenures that was evicted, or removed by an administrator or a release without an owner check | `node` |
 //! | undisturbed expiry | periods with faults since the owner stopped; a clock step or a power cut since its acquire | `node` |
@@ -40,6 +49,7 @@
 //! report blames the assumption that contributed most.
 
 mod clock;
+mod let_down;
 mod link;
 mod node;
 mod operation;
@@ -108,8 +118,8 @@ struct Scope<'a> {
     state: &'a LockState,
     evidence: &'a Evidence,
     tenures: Vec<TenureId>,
-    /// The tenures that the lock itself failed to renew, or falsely reported as extended.
-    let_down: &'a [TenureId],
+    /// The tenures whose owners were late through the lock's own failure.
+    let_down: Vec<TenureId>,
     /// When the last of the owners came in; `None` if the violation is not about exclusion.
     met: Option<Instant>,
     /// The start of the earliest acquire involved in the violation.
@@ -124,10 +134,9 @@ pub(crate) fn check_claims(
     property: &str,
     evidence: &Evidence,
     tenures: &[TenureId],
-    let_down: &[TenureId],
 ) -> AssumptionCheck {
     let alternatives = state.rules().claim_at(evidence.site(), property);
-    let scope = Scope::of(state, evidence, tenures, let_down);
+    let scope = Scope::of(state, evidence, tenures);
     let by_data_sheet = alternatives.map_or(AssumptionCheck::NotClaimed, |all| scope.check(all));
     operation::excess(&scope, &by_data_sheet)
         .map_or(by_data_sheet, |excess| AssumptionCheck::Outside(vec![excess]))
@@ -164,12 +173,7 @@ impl ExceededAssumption {
 }
 
 impl<'a> Scope<'a> {
-    fn of(
-        state: &'a LockState,
-        evidence: &'a Evidence,
-        tenures: &[TenureId],
-        let_down: &'a [TenureId],
-    ) -> Scope<'a> {
+    fn of(state: &'a LockState, evidence: &'a Evidence, tenures: &[TenureId]) -> Scope<'a> {
         let mut tenures = tenures.to_vec();
         tenures.sort_unstable();
         tenures.dedup();
@@ -178,8 +182,11 @@ impl<'a> Scope<'a> {
             state.attempt(tenure.attempt).map(|attempt| attempt.invoked).or(tenure.promised)
         });
         let from = invoked.min().unwrap_or(Instant::START);
-        let scope = Scope { state, evidence, tenures, let_down, met: None, from, to: state.now() };
-        Scope { met: relevance::meeting(&scope), ..scope }
+        let mut scope =
+            Scope { state, evidence, tenures, let_down: Vec::new(), met: None, from, to: state.now() };
+        scope.met = relevance::meeting(&scope);
+        scope.let_down = let_down::tenures(&scope);
+        scope
     }
 
     /// The servers that granted any of the tenures involved in the violation.

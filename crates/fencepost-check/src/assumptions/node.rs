@@ -3,21 +3,43 @@
 use super::{ExcessCause, Measure, Scope};
 use crate::NodeIncidents;
 use fencepost_model::property_name::OWNERSHIP;
-use fencepost_model::{Assumption, Evidence, Quantity};
+use fencepost_model::{Assumption, Evidence, Instant, ProcessId, ProcessRole, Quantity};
 use std::collections::BTreeSet;
 
+/// Counts the restarts that lost data which the violation can depend on.
 pub(super) fn restarts_with_loss(scope: &Scope<'_>) -> Measure {
+    let (nodes, from) = match scope.servers_order_owners() {
+        true => (all_servers(scope), servers_agreed(scope)),
+        false => (scope.nodes(), scope.from),
+    };
     let mut measure = Measure { amount: Quantity::Times(0), by: ExcessCause::Nobody };
     let mut times = 0;
-    for node in scope.nodes() {
+    for node in nodes {
         let losses = scope.state.process(node).map_or(&[][..], |process| &process.losses);
-        let in_window = losses.iter().filter(|at| (scope.from..=scope.to).contains(at)).count() as u64;
+        let in_window = losses.iter().filter(|at| (from..=scope.to).contains(at)).count() as u64;
         if in_window > 0 {
             times += in_window;
             measure = Measure { amount: Quantity::Times(times), by: ExcessCause::Process(node) };
         }
     }
     measure
+}
+
+fn all_servers(scope: &Scope<'_>) -> BTreeSet<ProcessId> {
+    let processes = (0..).map(ProcessId).zip(&scope.state.roster().processes);
+    processes.filter(|(_, entry)| entry.role == ProcessRole::Server).map(|(id, _)| id).collect()
+}
+
+/// The start of the last tenure before the violation's own that every server has stored.
+///
+/// A server that has forgotten its ballots disagrees with the others about which entry is the newest, so an old entry
+/// can replace a new one much later. That ends when all of them have accepted the same entry.
+fn servers_agreed(scope: &Scope<'_>) -> Instant {
+    let (state, servers) = (scope.state, all_servers(scope).len());
+    let locks = Vec::from_iter(scope.tenures.iter().filter_map(|id| Some(state.tenure(*id)?.lock)));
+    let of_lock = state.tenures().map(|(_, tenure)| tenure).filter(|it| locks.contains(&it.lock));
+    let on_all = of_lock.filter(|it| it.was_granted && it.promises.iter().count() == servers);
+    on_all.filter_map(|it| it.promised).filter(|at| *at < scope.from).max().unwrap_or(Instant::START)
 }
 
 /// Counts the faults that can have kept an unused lease from ending. A clock step or a power cut can do so even

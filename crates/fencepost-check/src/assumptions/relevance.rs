@@ -123,8 +123,7 @@ impl Scope<'_> {
                 self.involved().any(explains) || (compares_wall_clocks && was_cut_short())
             }
             DurableNodes => {
-                // A restart can cause anything if it even lets owners replace each other's entries.
-                self.claim_names(OWNERSHIP, assumption)
+                self.servers_order_owners()
                     || was_cut_short()
                     || self.involved().any(|(_, tenure)| self.counted_a_lost_vote(tenure))
                     || self.tokens_are_out_of_order()
@@ -242,6 +241,12 @@ impl Scope<'_> {
         let is_about_data =
             !matches!(self.evidence, Evidence::Overlap { .. } | Evidence::OverCapacity { .. });
         is_about_data && tokens().any(|older| tokens().any(|newer| newer.0 > older.0 && newer.1 <= older.1))
+    }
+
+    /// Whether only the servers' memory keeps owners from replacing each other's entries, as with ballots. A loss of
+    /// data can then cause anything.
+    pub(super) fn servers_order_owners(&self) -> bool {
+        self.claim_names(OWNERSHIP, Assumption::DurableNodes)
     }
 
     pub(super) fn claim_names(&self, property: &str, assumption: Assumption) -> bool {

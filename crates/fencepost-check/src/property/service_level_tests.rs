@@ -91,6 +91,21 @@ fn renewal_goes_on_after_a_short_outage() {
 }
 
 #[test]
+fn a_renewal_is_due_one_interval_after_the_owner_heard_of_the_last() {
+    let extended = held(Some("3s")).at("3s").extended("a1").at("3500ms").belief_extended("a1");
+    let fault_at = |at| extended.clone().at(at).world(fault("20s")).at("13s").deadline_reached("a1");
+    assert_pair(KEEPS_RENEWING, fault_at("6600ms"), fault_at("6400ms"));
+}
+
+#[test]
+fn a_fault_may_catch_a_renewal_that_is_being_retried() {
+    let patient =
+        held(Some("3s")).rules(|it| it.needs.request_timeout = Some(("command-timeout", span("1s"))));
+    let fault_at = |at| patient.clone().at(at).world(fault("20s")).at("10s").deadline_reached("a1");
+    assert_pair(KEEPS_RENEWING, fault_at("4100ms"), fault_at("3900ms"));
+}
+
+#[test]
 fn renewals_may_meet_connections_from_before_a_power_cut() {
     let outage = held(Some("3s")).at("2s").world(fault("2s"));
     let cut = outage.clone().world(WorldEvent::PowerLost { machine: MachineId(3) });

@@ -2,6 +2,7 @@
 //! updated once for each event, so that properties stay small and nothing is computed twice.
 
 mod health;
+mod lease_loss;
 mod lock;
 mod machine;
 mod operations;
@@ -14,6 +15,7 @@ mod reach;
 mod tenure;
 mod timeline;
 mod update;
+mod upkeep;
 
 pub use promise::{NodeIncidents, NodePromise, NodeRoles, Promises};
 pub use tenure::{Belief, Tenure};
@@ -24,6 +26,7 @@ use fencepost_model::{
     Instant, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Roster, Span, TenureId,
 };
 use health::Health;
+pub(crate) use lease_loss::{Loss, LossCause};
 use lock::LockTenures;
 use machine::MachineClocks;
 use owner::{AcquireAttempt, OwnerAttempts};
@@ -32,6 +35,8 @@ use process::ProcessState;
 pub(crate) use reach::Condition;
 use reach::Reach;
 use std::sync::Arc;
+use upkeep::Upkeep;
+pub(crate) use upkeep::UpkeepFailure;
 
 /// The state of a run after the current event.
 ///
@@ -55,6 +60,7 @@ pub struct LockState {
     tail: Option<Instant>,
     health: Health,
     reach: Reach,
+    upkeep: Upkeep,
     pub(crate) roles: NodeRoles,
     /// The latest one.
     pub(crate) intervention: Option<operations::Intervention>,
@@ -113,6 +119,7 @@ impl LockState {
             intervention: None,
             health: Health::new(&roster),
             reach: Reach::default(),
+            upkeep: Upkeep::default(),
             roles: NodeRoles::of(&rules),
             roster,
             rules,

@@ -1,6 +1,7 @@
 //! The acquire attempts of an owner, and the delays of its messages.
 
 use super::periods::Periods;
+use super::upkeep::ExtendCall;
 use fencepost_model::{Instant, LockId, OpTag, ProcessId, Span, TenureId};
 
 #[derive(Clone, Debug, Default)]
@@ -41,6 +42,8 @@ pub struct AcquireAttempt {
     pub heard: Instant,
     /// The last status call. Its answer renews nothing, and so ends no silence.
     pub status: Option<OpTag>,
+    /// The last call to extend the lease.
+    pub(crate) extend_call: Option<ExtendCall>,
     /// The last request that a replaced primary processed: when, and at which node.
     pub stale_answer: Option<(Instant, ProcessId)>,
     /// The longest time without an answer from the store since the owner got the lock.

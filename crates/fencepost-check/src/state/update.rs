@@ -24,6 +24,7 @@ impl LockState {
             EventKind::World(event) => self.take_world(event),
             EventKind::Trace(_) => {}
         }
+        self.follow_upkeep(event);
     }
 
     /// Ends the run. Violations that are found afterwards get this time and the next event number.
@@ -452,7 +453,7 @@ impl LockState {
         self.owners.get_mut(tag.owner.index())
     }
 
-    fn attempt_mut(&mut self, tag: OpTag) -> Option<&mut AcquireAttempt> {
+    pub(super) fn attempt_mut(&mut self, tag: OpTag) -> Option<&mut AcquireAttempt> {
         self.owner_mut(tag)?.attempt_mut(tag)
     }
 

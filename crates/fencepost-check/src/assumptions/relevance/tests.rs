@@ -1,9 +1,10 @@
 //! Tests pairs of histories with the same excess: in one it is part of the violation, in the other it is not.
 
 use crate::history_builder::{HistoryBuilder, span};
+use crate::property::{ExclusiveBelief, Property};
 use fencepost_model::Assumption::{self, *};
 use fencepost_model::property_name::*;
-use fencepost_model::{Bounds, Call, EndReason, Outcome, Quantity, Span, Standing};
+use fencepost_model::{Bounds, Call, EndOfRun, EndReason, Outcome, Quantity, ServiceLevel, Span, Standing};
 
 const NEVER: Quantity = Quantity::Times(0);
 const NO_TIME: Quantity = Quantity::Span(Span::ZERO);
@@ -68,6 +69,44 @@ fn a_pause_does_not_excuse_the_write_that_a_false_extension_allowed() {
     };
     assert!(is_excused(history(Outcome::Unknown), EXCLUSIVE_EFFECT));
     assert!(!is_excused(history(Outcome::Extended { deadline: None }), EXCLUSIVE_EFFECT));
+}
+
+/// The lock does not renew a lease of 10 s in time, and `a` is paused from `pause` until `b` is in.
+fn unrenewed(pause: &str, met: &str) -> HistoryBuilder {
+    let claimed =
+        held(EXCLUSIVE_BELIEF, BoundedPause, NO_TIME).claim(KEEPS_RENEWING, &[&[]]).rules(|rules| {
+            rules.needs.lease = span("10s");
+            let level = ServiceLevel::of_lease(span("10s"), span("1s"));
+            rules.features.service_level = Some(level.renewed_every(span("3s")));
+        });
+    claimed.at(pause).paused("a").at("11s").lease_ends().at(met).lets_b_in()
+}
+
+#[test]
+fn after_a_missed_renewal_a_pause_counts_only_if_no_renewed_lease_is_sure_to_outlast_it() {
+    assert!(!is_excused(unrenewed("10s", "12s"), EXCLUSIVE_BELIEF));
+    assert!(is_excused(unrenewed("10s", "18s"), EXCLUSIVE_BELIEF));
+    assert!(is_excused(unrenewed("2s", "12s"), EXCLUSIVE_BELIEF), "no renewal was missed");
+}
+
+#[test]
+fn blame_is_the_same_whichever_other_properties_are_checked() {
+    let only_belief: Vec<Box<dyn Property>> = vec![Box::new(ExclusiveBelief)];
+    let judged = unrenewed("10s", "12s").judged_by(EndOfRun::Complete, only_belief);
+    assert_eq!(*judged.standing(EXCLUSIVE_BELIEF), Standing::Inside);
+}
+
+#[test]
+fn forgotten_ballots_count_until_every_server_has_stored_a_later_tenure() {
+    let history = |voters: &[&str]| {
+        let durable: &[&[_]] = &[&[(DurableNodes, NEVER)]];
+        let claimed = HistoryBuilder::new().claim(EXCLUSIVE_BELIEF, durable).claim(OWNERSHIP, durable);
+        let forgot = claimed.at("1s").restarts_without_rows("n1").at("2s").asks("c1");
+        let between = voters.iter().fold(forgot, |it, node| it.granted_on("c1", node, None));
+        between.gone("c1", EndReason::Released).at("3s").asks("a1").granted("a1").believes("a1").lets_b_in()
+    };
+    assert!(is_excused(history(&["n1", "n2"]), EXCLUSIVE_BELIEF));
+    assert!(!is_excused(history(&["n1", "n2", "n3"]), EXCLUSIVE_BELIEF));
 }
 
 #[test]
