@@ -19,7 +19,7 @@ use fencepost_check::{Judge, Properties, Rules};
 use fencepost_lock::{Env, Owner, Workload, probe};
 use fencepost_model::{
     EndOfRun, FaultKind, Instant, Judgement, LockId, OwnerId, Plan, ProcessEntry, ProcessId, ProcessRole,
-    Roster, Site, Span, UnclearReason,
+    Roster, Site, Span, UnclearReason, UseCase,
 };
 use std::cell::RefCell;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -165,7 +165,10 @@ fn schedule_beginning(state: &mut WorldState, topology: &Topology) {
     let workload = &state.plan.workload;
     // The final fault-free period must outlast an acquire that starts just before it and waits for its full
     // time-out.
-    let tail = topology.rules.calm_tail_length().max(workload.patience + Span::from_secs(1));
+    // A transfer can be judged only when it is over, so the period also outlasts the work of that acquire.
+    let is_transfer = topology.roster.use_case == Some(UseCase::Transfer);
+    let last_work = if is_transfer { workload.hold.max() } else { Span::ZERO };
+    let tail = topology.rules.calm_tail_length().max(workload.patience + last_work + Span::from_secs(1));
     let tail_begins = Instant::START + state.plan.length;
     state.place_faults();
     state.start_all();
