@@ -96,11 +96,16 @@ impl JobScenario {
             return schedule;
         }
         let ticks = Ticks::of(&row.job, times);
-        let mut schedule = self.continuous(Times { start: times.start + ticks.period, ..times });
+        let times = Times { start: times.start + ticks.period, ..times };
+        let mut schedule = self.continuous(times);
         schedule.workload.extend(ticks.keys());
         // A tick also runs twice if a client that does not hold the lock is late.
         if matches!(self, JobScenario::HolderPauses | JobScenario::HolderCutOff) {
             schedule.faults.iter_mut().for_each(|fault| fault.keys["who"] = "c1".into());
+        }
+        // A client skips its tick rather than wait for a slow grant, so its acquire may never succeed.
+        if self == JobScenario::Lag {
+            schedule.faults = lag(times, "granted");
         }
         schedule
     }
@@ -158,17 +163,21 @@ impl JobScenario {
                 let often = range(percent(pace, 35), pace);
                 vec![every(often, "jump", keys! { "who": "server", "by": offset() })]
             }
-            Lag => {
-                let lag = range(Span::from_millis(10), Span::from_millis(400));
-                let lasts = time(struck_work + start + start);
-                let delay = keys! { "who": "followers", "direction": "to", "by": lag, "hold": lasts };
-                let others = Array::from_iter(["followers", "servers", "clients"]);
-                let cut = keys! { "who": "leader", "from": others, "hold": time(largest_fault) };
-                vec![
-                    on(keys! { "event": "acquired" }, "delay", delay),
-                    on(keys! { "event": "acquired", "nth": 2, "after": "5ms" }, "partition", cut),
-                ]
-            }
+            Lag => lag(times, "acquired"),
         }
     }
+}
+
+/// Replication becomes slow at the first `event`. The leader is cut off just after the second.
+fn lag(times: Times, event: &str) -> Vec<FaultTable> {
+    let Times { struck_work, largest_fault, start, .. } = times;
+    let lag = range(Span::from_millis(10), Span::from_millis(400));
+    let lasts = time(struck_work + start + start);
+    let delay = keys! { "who": "followers", "direction": "to", "by": lag, "hold": lasts };
+    let others = Array::from_iter(["followers", "servers", "clients"]);
+    let cut = keys! { "who": "leader", "from": others, "hold": time(largest_fault) };
+    vec![
+        on(keys! { "event": event }, "delay", delay),
+        on(keys! { "event": event, "nth": 2, "after": "5ms" }, "partition", cut),
+    ]
 }
