@@ -1,5 +1,6 @@
 //! Tests that whole runs get the right verdict and the right blame.
 
+mod bearing_faults;
 mod blame;
 mod careless_clients;
 mod detection;

@@ -36,6 +36,9 @@ pub struct Needs {
     /// The time for what that time-out covers, on a new connection, if its messages and syncs take their median times.
     /// Rare slow messages do not count, because a retry gets past them.
     pub(crate) request_time: Span,
+    /// The time for a request and its answer on the slowest messages. It counts for renewals, because the retry
+    /// of one may come a whole interval later.
+    pub(crate) slowest_round_trip: Span,
     /// Whether all time-outs are long enough, except perhaps those that only an acquire has.
     pub(crate) renewals_fit: bool,
     pub(crate) tcp: TcpSchedule,
@@ -70,7 +73,9 @@ impl Needs {
             _ => request,
         };
         let timeouts = REQUEST_TIMEOUTS.iter().chain(&OTHER_TIMEOUTS).filter_map(setting);
-        let renewals_fit = timeouts.clone().all(|(name, limit)| needed(name) <= limit);
+        let slowest_round_trip = plan.network.longest_latency().saturating_mul(2);
+        let renewals_fit =
+            timeouts.clone().all(|(name, limit)| needed(name).max(slowest_round_trip) <= limit);
         // Contenders that collect votes part only if their random pause can outlast their requests.
         let collects_votes = (descriptor.quorum)(&plan.variant.settings) > 1;
         let pause = setting(&"retry-max").filter(|(name, limit)| collects_votes && *limit < needed(*name));
@@ -85,6 +90,7 @@ impl Needs {
             request_timeout: REQUEST_TIMEOUTS.iter().find_map(setting),
             shortest_timeout: tightest,
             request_time: tightest.map_or(request, |(name, _)| needed(name)),
+            slowest_round_trip,
             renewals_fit,
             tcp: plan.tcp_schedule(),
             awaits_replicas: awaited_replicas(plan) > 0,

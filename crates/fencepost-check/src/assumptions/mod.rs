@@ -38,7 +38,7 @@
 //! | synchronous replication | state of the tenures lost in a failover or rolled back, and changes or answers of a replaced primary | `node` |
 //! | no eviction, no forced release | state of the tenures that was evicted, or removed by an administrator or a release without an owner check | `node` |
 //! | undisturbed expiry | periods with faults since the owner stopped; a clock step or a power cut since its acquire | `node` |
-//! | timely answers | the time of an ordinary request on this network | `outage` |
+//! | timely answers | the time of an ordinary request on this network; for a renewal, at least the slowest round trip | `outage` |
 //! | short time-outs, steady faults, clean failures | the cause that `keeps-serving` found for an outage | `outage` |
 //! | data is kept, clients share one lock | an earlier operation that breaks them, in any claim | `operation` |
 //! | majority alive | never exceeded: what a majority fails to do leaves no event | this file |

@@ -1,14 +1,18 @@
 //! Measures what keeps a correct lock from serving: time-outs that do not fit, and faults that change or are partial.
 
 use super::{ExcessCause, Measure, Scope};
-use fencepost_model::{Evidence, OutageCause, Quantity, Span};
+use fencepost_model::{Evidence, LeaseFlaw, OutageCause, Quantity, Span};
 
 pub(super) fn request_time(scope: &Scope<'_>) -> Measure {
     let needs = &scope.state.rules().needs;
-    Measure {
-        amount: Quantity::Span(needs.request_time),
-        by: setting(needs.shortest_timeout.filter(|(_, timeout)| *timeout < needs.request_time)),
-    }
+    let time = match scope.evidence {
+        Evidence::Lease { flaw: LeaseFlaw::NotRenewed, .. } => {
+            needs.request_time.max(needs.slowest_round_trip)
+        }
+        _ => needs.request_time,
+    };
+    let too_short = needs.shortest_timeout.filter(|(_, timeout)| *timeout < time);
+    Measure { amount: Quantity::Span(time), by: setting(too_short) }
 }
 
 pub(super) fn longest_wait(scope: &Scope<'_>) -> Measure {
