@@ -54,13 +54,17 @@ pub struct Answer {
     pub unclear: Option<String>,
 }
 
+/// The build of fencepost to ask.
+pub fn program() -> String {
+    std::env::var("AUDIT_PROGRAM").unwrap_or_else(|_| BINARY.to_owned())
+}
+
 /// Runs a command on a file with this name and text, and returns its lines of JSON.
 fn json_lines(command: &str, name: &str, text: &str) -> (Vec<Value>, String) {
     let project = TempProject::new();
     project.write(&format!("{name}.toml"), text);
-    let program = std::env::var("AUDIT_PROGRAM").unwrap_or_else(|_| BINARY.to_owned());
     let arguments = format!("{} --format json", command.replace("FILE", &format!("{name}.toml")));
-    let output = CommandOutput::of(&mut command_in(&project.folder, &program, &arguments));
+    let output = CommandOutput::of(&mut command_in(&project.folder, &program(), &arguments));
     (output.stdout.lines().map(|line| serde_json::from_str(line).unwrap()).collect(), output.stderr)
 }
 

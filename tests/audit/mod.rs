@@ -7,7 +7,9 @@ mod agreement;
 mod answer;
 mod arithmetic;
 mod compare;
+mod job_scenarios;
 mod locks;
+mod ordinary_jobs;
 mod plain_runs;
 mod regressions;
 mod sessions;
@@ -28,10 +30,15 @@ const CHECKS: [Check; 3] = [arithmetic::check, plain_runs::check, agreement::che
 /// The seeds from this one on draw `wider_settings`. Smaller seeds draw `settings`.
 const FIRST_WIDE_SEED: u64 = 7;
 
-fn drawn(seed: u64, number: u64) -> Setting {
+/// The value with this number among those of the seed.
+fn draw<S: Strategy>(strategy: S, seed: u64, number: u64) -> S::Value {
     let config = Config { rng_seed: RngSeed::Fixed(seed << 32 | number), ..Config::default() };
-    let strategy = if seed < FIRST_WIDE_SEED { settings().boxed() } else { wider_settings().boxed() };
     strategy.new_tree(&mut TestRunner::new(config)).unwrap().current()
+}
+
+fn drawn(seed: u64, number: u64) -> Setting {
+    let strategy = if seed < FIRST_WIDE_SEED { settings().boxed() } else { wider_settings().boxed() };
+    draw(strategy, seed, number)
 }
 
 fn flaws(setting: &Setting, checks: &[Check]) -> Vec<(Flaw, String)> {

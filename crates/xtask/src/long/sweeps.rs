@@ -9,10 +9,17 @@ use std::path::Path;
 
 pub const GROUPS: usize = 5;
 
-/// The test that audits the settings from `AUDIT_FROM` to `AUDIT_TO` of `AUDIT_SEED`.
-const AUDIT: &str = "audit::the_grid_is_right_for_new_settings";
-const SETTINGS_PER_BATCH: u32 = 150;
-/// With `--all`, the audit has this many batches.
+/// A test that audits the cases from `AUDIT_FROM` to `AUDIT_TO` of `AUDIT_SEED`.
+struct Audit {
+    test: &'static str,
+    cases_per_batch: u32,
+}
+
+const AUDITS: [Audit; 2] = [
+    Audit { test: "audit::the_grid_is_right_for_new_settings", cases_per_batch: 150 },
+    Audit { test: "audit::ordinary_jobs::new_jobs_get_a_recommendation", cases_per_batch: 40 },
+];
+/// With `--all`, each audit has this many batches.
 const ALL_BATCHES: u32 = 14;
 
 /// The beginnings of the names of the tests that the gate runs with a sample, and `--long` in full.
@@ -40,9 +47,13 @@ pub fn all(
     seed: u32,
     runs_all: bool,
 ) -> Result<[SweepGroup; GROUPS], String> {
-    let audit = tests.iter().find(|test| test.name == AUDIT).ok_or_else(|| format!("{AUDIT} is missing"))?;
     let batches = if runs_all { ALL_BATCHES } else { 1 };
-    let audits = (0..batches).map(|batch| audit_batch(audit, seed, batch)).collect();
+    let mut audits = Vec::new();
+    for audit in &AUDITS {
+        let test = tests.iter().find(|test| test.name == audit.test);
+        let test = test.ok_or_else(|| format!("{} is missing", audit.test))?;
+        audits.extend((0..batches).map(|batch| audit_batch(test, audit.cases_per_batch, seed, batch)));
+    }
     let with = |subcommand: &str| {
         let wanted = commands.iter().filter(|command| command.split(' ').next() == Some(subcommand));
         wanted.cloned().map(Sweep::Command).collect()
@@ -56,9 +67,9 @@ pub fn all(
     ])
 }
 
-fn audit_batch(audit: &ListedTest, seed: u32, batch: u32) -> Sweep {
-    let from = batch * SETTINGS_PER_BATCH;
-    let numbers = [("AUDIT_SEED", seed), ("AUDIT_FROM", from), ("AUDIT_TO", from + SETTINGS_PER_BATCH)];
+fn audit_batch(audit: &ListedTest, cases: u32, seed: u32, batch: u32) -> Sweep {
+    let from = batch * cases;
+    let numbers = [("AUDIT_SEED", seed), ("AUDIT_FROM", from), ("AUDIT_TO", from + cases)];
     let variables = numbers.map(|(name, number)| (name, number.to_string())).to_vec();
     Sweep::Test { test: audit.clone(), variables }
 }
@@ -74,7 +85,8 @@ fn long_tests(tests: &[ListedTest], sampled: &str) -> Result<Vec<Sweep>, String>
         test: test.clone(),
         variables: vec![("FENCEPOST_LONG", "1".into())],
     };
-    Ok(tests.iter().filter(is_long).filter(|test| test.name != AUDIT).map(sweep).collect())
+    let is_audit = |test: &ListedTest| AUDITS.iter().any(|audit| audit.test == test.name);
+    Ok(tests.iter().filter(is_long).filter(|test| !is_audit(test)).map(sweep).collect())
 }
 
 impl Sweep {
@@ -119,7 +131,7 @@ mod tests {
             test("slow", Some("needs the gate")),
             test("sampled::one", None),
             test("sweep", Some("needs --long, etcd")),
-            test(AUDIT, Some("needs --long")),
+            test(AUDITS[1].test, Some("needs --long")),
         ];
         let sweeps = long_tests(&tests, "sampled::").unwrap();
         assert_eq!(Vec::from_iter(sweeps.iter().map(Sweep::name)), ["sampled::one", "sweep"]);
@@ -128,7 +140,7 @@ mod tests {
 
     #[test]
     fn batches_of_the_audit_share_the_seed_and_no_setting() {
-        let numbers = |batch| match audit_batch(&test(AUDIT, None), 77, batch) {
+        let numbers = |batch| match audit_batch(&test(AUDITS[0].test, None), 150, 77, batch) {
             Sweep::Test { variables, .. } => Vec::from_iter(variables.into_iter().map(|(_, value)| value)),
             Sweep::Command(_) => unreachable!(),
         };
