@@ -8,7 +8,9 @@ mod answer;
 mod arithmetic;
 mod compare;
 mod exact_margins;
+mod job_scenarios;
 mod locks;
+mod ordinary_jobs;
 mod plain_runs;
 mod protocols;
 mod regressions;
@@ -30,6 +32,7 @@ const CHECKS: [Check; 3] = [arithmetic::check, plain_runs::check, agreement::che
 /// The seeds from this one on draw `wider_settings`. Smaller seeds draw `settings`.
 const FIRST_WIDE_SEED: u64 = 7;
 
+/// The value with this number among those of the seed.
 fn draw<S: Strategy>(strategy: S, seed: u64, number: u64) -> S::Value {
     let config = Config { rng_seed: RngSeed::Fixed(seed << 32 | number), ..Config::default() };
     strategy.new_tree(&mut TestRunner::new(config)).unwrap().current()

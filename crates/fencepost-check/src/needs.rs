@@ -16,6 +16,10 @@ const OTHER_TIMEOUTS: [&str; 3] = ["call-timeout", "election-timeout", "ttl"];
 /// The requests of a whole call to a service with a leader: open a session, queue up, read, and take the lock.
 const REQUESTS_PER_CALL: u64 = 4;
 
+/// The number of contenders for votes that a random pause as long as one request keeps apart. With many more, their
+/// attempts split the votes again and again.
+const CONTENDERS_PER_REQUEST: u64 = 10;
+
 /// The servers and times that a lock needs, as its data sheet and its settings state them.
 #[derive(Clone, Debug, Default)]
 pub struct Needs {
@@ -32,6 +36,9 @@ pub struct Needs {
     /// The time for what that time-out covers, on a new connection, if its messages and syncs take their median times.
     /// Rare slow messages do not count, because a retry gets past them.
     pub(crate) request_time: Span,
+    /// The time for a request and its answer on the slowest messages. It counts for renewals, because the retry
+    /// of one may come a whole interval later.
+    pub(crate) slowest_round_trip: Span,
     /// Whether all time-outs are long enough, except perhaps those that only an acquire has.
     pub(crate) renewals_fit: bool,
     pub(crate) tcp: TcpSchedule,
@@ -59,15 +66,19 @@ impl Needs {
         let patience = has_leader.then_some(("patience", plan.workload.patience));
         // A sync waits for the one that is under way.
         let request = latency.saturating_mul(2 + 2 * rounds) + sync.saturating_mul(2 * rounds);
+        let contenders: u64 = plan.clients.iter().map(|client| client.owners.len() as u64).sum();
         let needed = |name| match name {
+            "retry-max" => request.saturating_mul(contenders.div_ceil(CONTENDERS_PER_REQUEST)),
             "patience" | "call-timeout" if has_leader => request.saturating_mul(REQUESTS_PER_CALL),
             _ => request,
         };
         let timeouts = REQUEST_TIMEOUTS.iter().chain(&OTHER_TIMEOUTS).filter_map(setting);
-        let renewals_fit = timeouts.clone().all(|(name, limit)| needed(name) <= limit);
-        // Contenders that collect votes part only if their random pause can outlast a request.
+        let slowest_round_trip = plan.network.longest_latency().saturating_mul(2);
+        let renewals_fit =
+            timeouts.clone().all(|(name, limit)| needed(name).max(slowest_round_trip) <= limit);
+        // Contenders that collect votes part only if their random pause can outlast their requests.
         let collects_votes = (descriptor.quorum)(&plan.variant.settings) > 1;
-        let pause = setting(&"retry-max").filter(|(_, limit)| collects_votes && *limit < request);
+        let pause = setting(&"retry-max").filter(|(name, limit)| collects_votes && *limit < needed(*name));
         let tightest = timeouts
             .chain(patience)
             .chain(pause)
@@ -79,6 +90,7 @@ impl Needs {
             request_timeout: REQUEST_TIMEOUTS.iter().find_map(setting),
             shortest_timeout: tightest,
             request_time: tightest.map_or(request, |(name, _)| needed(name)),
+            slowest_round_trip,
             renewals_fit,
             tcp: plan.tcp_schedule(),
             awaits_replicas: awaited_replicas(plan) > 0,
