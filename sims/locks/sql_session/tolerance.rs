@@ -63,8 +63,8 @@ fn idle_tolerance(
         Some(every) => (every, "a statement every"),
         None => (hold, "longest hold"),
     };
-    let slack = timeout.saturating_sub(idle + round_trip.saturating_mul(3));
-    let terms = format!("idle time-out {timeout} − {what} {idle} − 3 round trips of {round_trip}");
+    let slack = timeout.saturating_sub(idle + round_trip.saturating_mul(4));
+    let terms = format!("idle time-out {timeout} − {what} {idle} − 4 round trips of {round_trip}");
     if hazard == Hazard::Drift {
         let ppm = u128::from(slack.0) * 1_000_000 / u128::from(timeout.0);
         return (UpTo(Quantity::Ppm(ppm as u64)), format!("({terms}) / idle time-out"));

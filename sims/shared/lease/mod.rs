@@ -82,9 +82,14 @@ impl LeaseTiming {
         validity.filter(|_| inputs.context.workload.obeys_deadline)
     }
 
-    /// The longest time from sending the acquire until the work is done.
+    /// The longest time from the start of the lease until the release arrives.
     pub fn longest_work(&self) -> Span {
-        self.hold + self.round_trip.saturating_mul(self.acquire_round_trips + 2)
+        self.hold + self.round_trip.saturating_mul(self.round_trips_of_work())
+    }
+
+    /// The round trips of the acquire, and three to the protected resource: a handshake, a read and a write.
+    fn round_trips_of_work(&self) -> u64 {
+        self.acquire_round_trips + 3
     }
 
     /// Calculates the tolerance of every hazard except a failover of the store.
@@ -180,8 +185,7 @@ impl LeaseTiming {
     /// stops at its deadline. Also returns the calculation as text for the report.
     fn longest_unrenewed(&self) -> (Span, String) {
         let round_trip = self.round_trip;
-        // The work needs the acquire's round trips, plus two to the protected resource: a read and a write.
-        let trips = self.acquire_round_trips + 2;
+        let trips = self.round_trips_of_work();
         let work = self.longest_work();
         let hold = if self.hold < Span::LONGEST { self.hold.to_string() } else { "(not given)".to_owned() };
         let worked = (work, format!("longest hold {hold} − {trips} round trips of {round_trip}"));
@@ -226,10 +230,9 @@ impl LeaseTiming {
     }
 
     /// The largest harmless step of a server's clock. Ignores the owner's deadline, which does not prevent
-    /// the server from granting the lock twice. The grant lasts until the release arrives, which takes one more round trip.
+    /// the server from granting the lock twice.
     fn step_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
-        let acquire_round_trips = self.acquire_round_trips + 1;
-        LeaseTiming { validity: None, acquire_round_trips, ..self.clone() }.shift_tolerance(ttl)
+        LeaseTiming { validity: None, ..self.clone() }.shift_tolerance(ttl)
     }
 
     /// The part of the lease that a fault-free run does not need. One millisecond is subtracted because the
