@@ -53,14 +53,15 @@ fn raft_is_as_careful_with_a_slow_grant_as_redis() {
     assert_ne!(what_if(&stop).tolerated(&raft, ServersLost, Harm::Exclusion), Tolerated::All);
 }
 
-/// Work of 9.5 s outlasts a lease of 10 s on a clock that is 5.3 % fast, less the time of a few messages.
+/// Work of 9.5 s and seven messages of 20 ms outlast a lease of 10 s if the holder's clock is 1.9 % slow, and the server's
+/// is as much too fast.
 #[test]
 fn drift_does_harm_once_it_shortens_the_lease_to_the_work() {
     let stop = StopFlag::new();
     let drift = |work| what_if(&stop).tolerated(&row("redis", job("10s", work)), ClocksDrift, Harm::Data);
     let Tolerated::Margin(margin) = drift("9500ms") else { panic!("no drift does harm") };
     let ppm = safe_seconds(&margin) * 1e9;
-    assert!((35_000.0..=53_000.0).contains(&ppm), "{margin:?}");
+    assert!((18_000.0..=19_000.0).contains(&ppm), "{margin:?}");
     assert_eq!(drift("1500ms"), Tolerated::All);
 }
 

@@ -25,7 +25,7 @@ fn of_several_changes_only_the_cause_is_blamed_and_the_named_lease_restores_the_
     for part in [
         "file=lock.toml,line=5,",
         "job.work 2s → 3s::",
-        "pause > 3.9 s before, pause > 2.9 s now",
+        "pause > 3.8 s before, pause > 2.8 s now",
         "was lost",
         "a lease of 7s",
     ] {
@@ -36,11 +36,11 @@ fn of_several_changes_only_the_cause_is_blamed_and_the_named_lease_restores_the_
     project.run("compare lock.toml --against before").expect(0, &["Passed"]);
 
     project.write(FILE, weakened);
-    project.run("compare lock.toml --accept").expect(1, &["(floor: 3.9s)"]);
+    project.run("compare lock.toml --accept").expect(1, &["(floor: 3.8s)"]);
     let text =
         project.run("compare lock.toml --accept-weaker --against before --format github").expect(0, &[]);
     assert!(
-        annotations(&text, "warning").iter().any(|it| it.contains("`floor.data.pause` from 3.9s to 2.9s")),
+        annotations(&text, "warning").iter().any(|it| it.contains("`floor.data.pause` from 3.8s to 2.8s")),
         "{text}"
     );
     assert!(project.read(FILE).contains("work = '3s'  # the export"));

@@ -90,11 +90,11 @@ fn safe_in(lock: &str, job: Job, scenario: JobScenario) -> f64 {
     job::safe_seconds(&margin(&row(lock, job), scenario))
 }
 
-/// A holder may have only two of three votes.
+/// A holder may have only two of three votes. It relies on them during its work and seven messages of 20 ms.
 #[test]
 fn one_restart_or_one_jump_breaks_redlock() {
     let redlock = row("redlock", job("2s", "300ms"));
-    for (scenario, sizes) in [(ServerCrashes, 0.3..0.4), (ClockJumps, 1.5..1.71), (HolderPauses, 1.5..1.71)] {
+    for (scenario, sizes) in [(ServerCrashes, 0.43..0.48), (ClockJumps, 1.5..1.71), (HolderPauses, 1.5..1.71)] {
         let margin = margin(&redlock, scenario);
         assert!(margin.times == 1 && sizes.contains(&job::safe_seconds(&margin)), "{margin:?}");
     }

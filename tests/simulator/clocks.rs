@@ -61,7 +61,7 @@ fn a_drift_ends_after_its_duration() {
 fn an_opposed_drift_moves_all_other_clocks_the_other_way_until_it_ends() {
     let wakes = |opposed: bool| {
         let drift =
-            format!("drift = {{ who = 'resource', ppm = '-500000ppm', hold = '1s', opposed = {opposed} }}");
+            format!("drift = {{ who = 'servers', ppm = '-500000ppm', hold = '1s', opposed = {opposed} }}");
         wake_up_time(&sleeper("3s").fault(&format!("at = '500ms'\n{drift}")).run())
     };
     assert_eq!([false, true].map(wakes), [Instant(3_000_000_000), Instant(2_500_000_000)]);

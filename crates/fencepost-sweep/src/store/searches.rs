@@ -248,7 +248,7 @@ mod tests {
 
     #[test]
     fn an_approximate_margin_of_format_9_loses_its_safe_size() {
-        let read = |margin| serde_json::from_str::<StoredMargin>(&json(&margin)).unwrap();
+        let read = |margin| serde_json::from_slice::<StoredMargin>(&json(&margin)).unwrap();
         assert_eq!(
             read(StoredMargin { approximate: true, ..pause(8_000) }),
             pause(8_000).without_safe_size()
