@@ -94,7 +94,8 @@ fn safe_in(lock: &str, job: Job, scenario: JobScenario) -> f64 {
 #[test]
 fn one_restart_or_one_jump_breaks_redlock() {
     let redlock = row("redlock", job("2s", "300ms"));
-    for (scenario, sizes) in [(ServerCrashes, 0.43..0.48), (ClockJumps, 1.5..1.71), (HolderPauses, 1.5..1.71)] {
+    for (scenario, sizes) in [(ServerCrashes, 0.43..0.48), (ClockJumps, 1.5..1.71), (HolderPauses, 1.5..1.71)]
+    {
         let margin = margin(&redlock, scenario);
         assert!(margin.times == 1 && sizes.contains(&job::safe_seconds(&margin)), "{margin:?}");
     }

@@ -1,102 +1,99 @@
 //! A holder whose session is older than its tenure. However short its work is, it can then end just before a renewal.
-//!
-//! No event says how much of a session's lease is left. But a client that renews its session, or replaces it, sends more
-//! messages than one whose session is younger.
 
 use super::ends::exchange;
 use super::runner::Runner;
 use super::stage::Speed;
 use super::starts::Turn;
-use super::tenures::{Recipe, Rivals, Tenure, Work, record_with_run};
+use super::tenures::{Recipe, Rivals, Tenure, Work, record, record_with_run};
 use crate::search::named_in_order;
-use fencepost_model::{Instant, Span};
+use fencepost_model::Span;
 use fencepost_sim::{FaultPlaceKind, RunResult};
 
 /// The number of halvings that find the renewal, to a thousandth of the lease.
 const HALVINGS: u32 = 10;
+/// The calls from opening a session to the end of the work, with the previous holder's release, and some to spare.
+const CALLS_OF_A_TURN: u64 = 6;
 
-/// The way in which a session gets old.
-#[derive(Clone, Copy)]
-enum Ageing {
-    /// The client keeps it between two tenures.
-    Absence,
-    /// The client opens it, and then waits for its turn.
-    Wait,
+/// For each way in which a session gets old, the tenure that ends just before that session is renewed.
+pub(super) fn before_renewal(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
+    if !runner.target.variant.features().keep_alive || runner.stage.written.workload.is_scheduled() {
+        return Ok(Vec::new());
+    }
+    let tenures = [after_absence(runner)?, after_wait(runner)?];
+    Ok(tenures.into_iter().flatten().collect())
 }
 
-/// The tenure with the oldest session that has not been renewed. `None` if no session is older than its tenure.
-pub(super) fn before_renewal(runner: &mut Runner<'_>) -> Result<Option<Tenure>, String> {
-    let workload = &runner.stage.written.workload;
-    if !runner.target.variant.features().keep_alive || workload.is_scheduled() {
-        return Ok(None);
-    }
-    if workload.per_owner != Some(1)
-        && let Some(tenure) = oldest(runner, Ageing::Absence)?
-    {
-        return Ok(Some(tenure));
-    }
+fn short_work(rivals: Rivals) -> Recipe {
+    Recipe { speed: Speed::Fastest, work: Work::Shortest, rivals }
+}
+
+/// The tenure of a client that has opened its session, and has then waited for nearly one renewal interval.
+fn after_wait(runner: &mut Runner<'_>) -> Result<Option<Tenure>, String> {
+    let interval = runner.target.variant.configured_renewal();
     // A fault that waits for an event would strike the long work that only stands for a queue.
-    if runner.faults.has_fixed() { Ok(None) } else { oldest(runner, Ageing::Wait) }
+    let Some(interval) = interval.filter(|_| !runner.faults.has_fixed() && !runner.is_over()) else {
+        return Ok(None);
+    };
+    // All clients open their sessions just before the first grant.
+    let prompt = record(runner, 0, short_work(Rivals::Racing(2)))?;
+    let plan = &prompt.world.plan;
+    let turn = plan.workload.hold.max() + exchange(plan).saturating_mul(CALLS_OF_A_TURN);
+    let Some(opened) = prompt.first_grant.filter(|_| turn < interval) else { return Ok(None) };
+    let until = opened + interval.saturating_sub(turn);
+    record(runner, 0, short_work(Rivals::Waiting(until))).map(Some)
 }
 
-fn oldest(runner: &mut Runner<'_>, ageing: Ageing) -> Result<Option<Tenure>, String> {
+/// The tenure of a client that comes back as late as it can without renewing its session.
+///
+/// No event says how much of a session's lease is left. But a client that renews its session, or replaces it, sends more
+/// messages than one that comes back sooner.
+fn after_absence(runner: &mut Runner<'_>) -> Result<Option<Tenure>, String> {
     let plan = &runner.stage.written;
-    // A client that came back sooner would wait for its rival, which takes messages too.
-    let mut age = plan.workload.hold.min() + exchange(plan);
-    let lease = runner.target.lease();
-    let Some(youngest) = Aged::by(runner, ageing, age)? else { return Ok(None) };
-    let is_unrenewed = |it: &Aged| it.messages <= youngest.messages;
-    if Aged::by(runner, ageing, age + lease)?.as_ref().is_some_and(is_unrenewed) {
+    if plan.workload.per_owner == Some(1) {
         return Ok(None);
     }
-    let mut oldest = None;
+    // A client that came back sooner would wait for its rival, which takes messages too.
+    let mut absence = plan.workload.hold.min() + exchange(plan);
+    let lease = runner.target.lease();
+    let Some(soonest) = Comeback::after(runner, absence)? else { return Ok(None) };
+    let is_unrenewed = |it: &Comeback| it.messages <= soonest.messages;
+    if Comeback::after(runner, absence + lease)?.as_ref().is_some_and(is_unrenewed) {
+        return Ok(None);
+    }
+    let mut latest = None;
     for halving in 1..=HALVINGS {
-        let older = age + Span(lease.0 >> halving);
-        if let Some(aged) = Aged::by(runner, ageing, older)?.filter(is_unrenewed) {
-            age = older;
-            oldest = Some(aged.tenure);
+        let longer = absence + Span(lease.0 >> halving);
+        if let Some(comeback) = Comeback::after(runner, longer)?.filter(is_unrenewed) {
+            absence = longer;
+            latest = Some(comeback.tenure);
         }
     }
-    Ok(oldest)
+    Ok(latest)
 }
 
-/// A tenure with an old session.
-struct Aged {
+/// A client's second tenure.
+struct Comeback {
     tenure: Tenure,
-    /// The number of messages that its client has sent until its release, as far as they can keep a session alive.
+    /// The number of messages that it has sent from its first release to its second.
     messages: usize,
 }
 
-impl Aged {
-    /// `None` if the client did not get the lock, or if the search is over.
-    fn by(runner: &mut Runner<'_>, ageing: Ageing, time: Span) -> Result<Option<Aged>, String> {
+impl Comeback {
+    /// `None` if the client did not get the lock twice, or if the search is over.
+    fn after(runner: &mut Runner<'_>, absence: Span) -> Result<Option<Comeback>, String> {
         if runner.is_over() {
             return Ok(None);
         }
-        let rivals = match ageing {
-            Ageing::Absence => Rivals::Returning(time),
-            Ageing::Wait => Rivals::Waiting(time),
-        };
-        let (tenure, run) =
-            record_with_run(runner, 0, Recipe { speed: Speed::Fastest, work: Work::Shortest, rivals })?;
-        let messages = ageing.messages(&run, &tenure.client);
-        Ok(messages.map(|messages| Aged { tenure, messages }))
+        let (tenure, run) = record_with_run(runner, 0, short_work(Rivals::Returning(absence)))?;
+        let messages = messages_between_releases(&run, &tenure.client);
+        Ok(messages.map(|messages| Comeback { tenure, messages }))
     }
 }
 
-impl Ageing {
-    fn messages(self, run: &RunResult, client: &str) -> Option<usize> {
-        let mut turns = Turn::all_in(run).into_iter().filter(|turn| turn.client(run) == client);
-        let period = match self {
-            Ageing::Absence => turns.next()?.released..turns.next()?.released,
-            Ageing::Wait => Instant::START..turns.next()?.released,
-        };
-        let counts = |what: &FaultPlaceKind| match (self, what) {
-            // A waiting client also asks for the lock again and again.
-            (Ageing::Wait, FaultPlaceKind::Sent { label, .. }) => *label == "extend",
-            _ => matches!(what, FaultPlaceKind::Sent { .. }),
-        };
-        let own = named_in_order(&run.places, &run.roster).filter(|it| it.process == client);
-        Some(own.filter(|it| counts(&it.place.what) && period.contains(&it.place.at)).count())
-    }
+fn messages_between_releases(run: &RunResult, client: &str) -> Option<usize> {
+    let mut turns = Turn::all_in(run).into_iter().filter(|turn| turn.client(run) == client);
+    let period = turns.next()?.released..turns.next()?.released;
+    let own = named_in_order(&run.places, &run.roster).filter(|it| it.process == client);
+    let sent = own.filter(|it| matches!(it.place.what, FaultPlaceKind::Sent { .. }));
+    Some(sent.filter(|it| period.contains(&it.place.at)).count())
 }

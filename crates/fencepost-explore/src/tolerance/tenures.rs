@@ -114,6 +114,8 @@ struct Shape {
     work: Work,
     /// A later holder has waited, and its session and its token are not new.
     is_later: bool,
+    /// Whether it has waited for as long as behind a queue.
+    has_queued: bool,
     /// Whether a fault names its holder.
     is_named: bool,
 }
@@ -201,7 +203,13 @@ impl Tenure {
                 .as_ref()
                 .and_then(|it| Some(Span::from_micros(it.grants.first()?.at_us))),
             released: turn.released,
-            shape: Shape { speed: Speed::Uneven, work: Work::Longest, is_later: false, is_named },
+            shape: Shape {
+                speed: Speed::Uneven,
+                work: Work::Longest,
+                is_later: false,
+                has_queued: false,
+                is_named,
+            },
             left: expires.since(turn.released).0 / (runner.target.lease().0 / 100).max(1),
         }
     }
@@ -325,7 +333,9 @@ pub(super) fn record_with_run(
         tenure.starts.retain(|start| (first..=tenure.released).contains(&start.at));
     }
     let speed = if speed == Speed::Drawn { Speed::Uneven } else { speed };
-    Ok((Tenure { fixed, shape: Shape { speed, work, is_later, ..tenure.shape }, ..tenure }, run))
+    let has_queued = matches!(rivals, Rivals::Waiting(_));
+    let shape = Shape { speed, work, is_later, has_queued, ..tenure.shape };
+    Ok((Tenure { fixed, shape, ..tenure }, run))
 }
 
 /// The index of the first turn or, if there are several before the last rival's, of the weakest later one.

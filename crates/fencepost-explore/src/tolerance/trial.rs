@@ -6,9 +6,7 @@ use super::faults::{Faults, duration, origin};
 use super::stage::{Cast, Stage, space_out};
 use super::tenures::{Recipe, Rivals};
 use crate::search::{FailingRun, SearchRun, SearchTarget};
-use fencepost_model::{
-    EndOfRun, FaultImpact, Instant, Placement, Plan, PlannedFault, Span, Violation, property_name,
-};
+use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, PlannedFault, Span, Violation, property_name};
 use fencepost_scenario::ClaimLimits;
 use fencepost_sim::{FaultOutcome, OUTLINE_LIMIT, Outline, RunBuffers, RunResult};
 use fencepost_sweep::Harm;
@@ -79,7 +77,6 @@ impl Rig<'_, '_> {
         if world.is_seed {
             return self.whole(plan, outline);
         }
-        self.spare_first_work(&mut plan);
         let Some(latecomer) = world.latecomer else { return self.cast(plan, world.cast, outline) };
         plan.workload.last_arrives = Some(latecomer.arrival(&plan, *began));
         let mut runs = self.cast(plan.clone(), world.cast, outline)?;
@@ -93,15 +90,14 @@ impl Rig<'_, '_> {
         Ok(runs)
     }
 
-    /// Lets no fault begin during a first work that the search has made longer than the scenario allows.
-    fn spare_first_work(&self, plan: &mut Plan) {
+    /// Whether a fault began during a first work that the search has made longer than the scenario allows.
+    fn strikes_the_queue(&self, plan: &Plan, run: &RunResult) -> bool {
         let written = self.stage.written.workload.first_work_ends;
-        let Some(end) = plan.workload.first_work_ends.filter(|end| Some(*end) != written) else { return };
-        for fault in &mut plan.faults {
-            if let Placement::At(start) = &mut fault.place {
-                *start = end.max(*start);
-            }
-        }
+        let Some(end) = plan.workload.first_work_ends.filter(|end| Some(*end) != written) else {
+            return false;
+        };
+        let has_written = Instant::START + end + plan.network.longest_latency().saturating_mul(2);
+        run.fault_outcomes.iter().any(|it| matches!(it, FaultOutcome::Fired { at, .. } if *at <= has_written))
     }
 
     fn cast(&mut self, mut plan: Plan, cast: Cast, outline: Option<Outline>) -> Result<Runs, String> {
@@ -119,6 +115,9 @@ impl Rig<'_, '_> {
         let mut run = self.target.for_search(self.buffers, plan, how)?;
         if run.end == EndOfRun::OutOfBudget {
             run.judgement.properties.retain(|report| report.property != property_name::WELL_BEHAVED);
+        }
+        if self.strikes_the_queue(plan, &run) {
+            run.judgement.properties.clear();
         }
         Ok(run)
     }
