@@ -4,7 +4,7 @@
 use super::faults::duration;
 use super::starts::{Turn, hits_client};
 use fencepost_check::measure::{Overrun, Overruns};
-use fencepost_model::{Access, Event, EventKind, Instant, Plan, PointKind, ProcessRole, Span, TenureEvent};
+use fencepost_model::{Access, Instant, Plan, PointKind, ProcessRole, Span};
 use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
 use fencepost_sweep::Harm;
 
@@ -12,8 +12,6 @@ const JUST: Span = Span::from_micros(1);
 
 #[derive(Clone, Copy, Hash)]
 pub(super) struct Latecomer {
-    /// The time at which the first server granted the holder's lease in the recorded run.
-    granted: Span,
     /// The earliest arrival at which its first request finds the holder's lease on a server, in the recorded run.
     finds_lease: Span,
     /// The time of the holder's last write in the recorded run.
@@ -37,11 +35,6 @@ impl Latecomer {
         let last_write = last_write.map_or(holder.released, |(at, _)| at);
         let has_read = accesses(rival).next().map_or(rival.granted, |(at, _)| at);
         let needs = |until: Instant| until.since(Instant::START + arrived) + JUST;
-        let is_grant = |event: &&Event| match event.kind {
-            EventKind::Tenure(TenureEvent::Granted { tenure, .. }) => tenure == holder.tenure,
-            _ => false,
-        };
-        let granted = run.history.iter().find(is_grant).map_or(holder.granted, |event| event.at);
         let is_request = |place: &&FaultPlace| match &place.what {
             FaultPlaceKind::Point { kind: PointKind::Deliver, process, owner, .. } => {
                 *owner == Some(rival.owner)
@@ -52,8 +45,7 @@ impl Latecomer {
         let reaches_server =
             run.places.iter().find(is_request).map_or(Span::ZERO, |it| it.at.since(Instant::START + arrived));
         Latecomer {
-            granted: granted.since(Instant::START).max(JUST),
-            finds_lease: granted.since(Instant::START).saturating_sub(reaches_server) + JUST,
+            finds_lease: holder.first_vote(run).saturating_sub(reaches_server) + JUST,
             last_write: last_write.since(Instant::START),
             gets_lock: needs(rival.granted),
             reads: needs(has_read),
@@ -68,7 +60,7 @@ impl Latecomer {
     }
 
     /// The arrivals that are just in time for the overruns of an earlier run, each with the harm that it may do.
-    /// Then it comes around the grant, because the rivals of some locks count the lease from when they first see it.
+    /// Then it comes at the grant, because the rivals of some locks count the lease from when they first see it.
     pub fn arrivals_for(self, overruns: Overruns, plan: &Plan, began: Option<Instant>) -> Vec<(Harm, Span)> {
         let all =
             [(Harm::Data, overruns.write, self.reads), (Harm::Exclusion, overruns.belief, self.gets_lock)];
@@ -76,8 +68,7 @@ impl Latecomer {
             Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
         };
         let just_in_time = all.into_iter().filter_map(arrival);
-        let around_grant = [self.finds_lease, self.granted];
-        let at_grant = just_in_time.clone().flat_map(|(harm, _)| around_grant.map(|time| (harm, time)));
+        let at_grant = just_in_time.clone().map(|(harm, _)| (harm, self.finds_lease));
         just_in_time.chain(at_grant).collect()
     }
 }

@@ -8,6 +8,8 @@ use fencepost_model::{Link, Plan, Span};
 const RACER_LATENCY: u64 = 950_000;
 /// That rival is slow for as long as this many messages take: a handshake, a request and its undoing.
 const RACE_MESSAGES: u64 = 6;
+/// Other rivals are far from some servers only until the holder has the lock: for two rounds on new connections.
+const GRANT_MESSAGES: u64 = 10;
 
 /// The servers to which a kind of link is fast. They are the first ones of the plan.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,7 +27,7 @@ pub(super) struct Layout {
     requests: Near,
     /// From the servers to the holder.
     answers: Near,
-    /// Between the other clients and the servers.
+    /// Between the other clients and the servers, until the holder has the lock.
     rivals: Near,
     is_data_near_holder: bool,
     are_servers_near_each_other: bool,
@@ -50,7 +52,7 @@ impl Layout {
     /// The same, but a rival takes the other servers first. So the holder has a bare majority.
     const BARE_MAJORITY: Layout = Layout { splits_votes: true, ..Layout::LATE_MINORITY };
     /// A rival can see the lease on one server before the holder's request has reached the others.
-    const LATE_REQUESTS: Layout =
+    pub const LATE_REQUESTS: Layout =
         Layout { requests: Near::One, rivals: Near::Majority, ..Layout::LATE_ANSWERS };
 
     /// The layouts that are enumerated. The attack draws all others.
@@ -90,9 +92,6 @@ impl Layout {
         let (racers, rivals) = rivals.split_at(usize::from(self.splits_votes && rivals.len() > 1));
         let mut pairs = Vec::from_iter(far(self.requests).map(|server| (holder, server)));
         pairs.extend(far(self.answers).map(|server| (server, holder)));
-        for rival in rivals.iter().map(|it| it.name.as_str()) {
-            pairs.extend(far(self.rivals).flat_map(|server| [(rival, server), (server, rival)]));
-        }
         if !self.is_data_near_holder {
             let sites = plan.machines.iter().filter(|it| it.role == "resource").map(|it| it.name.as_str());
             pairs.extend(sites.flat_map(|site| [(holder, site), (site, holder)]));
@@ -102,10 +101,16 @@ impl Layout {
             pairs.extend(all.filter(|(from, to)| from != to));
         }
         let mut all = links(pairs, latency, None);
-        for racer in racers.iter().map(|it| it.name.as_str()) {
-            let pairs = servers.iter().flat_map(|server| [(racer, *server), (*server, racer)]);
-            all.extend(links(pairs.clone().collect(), latency.millionths(RACER_LATENCY), None));
-            all.extend(links(pairs.collect(), fastest, Some(latency.saturating_mul(RACE_MESSAGES))));
+        let mut slow_at_first = |client: &str, near: Near, slow: Span, messages: u64| {
+            let pairs = Vec::from_iter(far(near).flat_map(|server| [(client, server), (server, client)]));
+            all.extend(links(pairs.clone(), slow, None));
+            all.extend(links(pairs, fastest, Some(latency.saturating_mul(messages))));
+        };
+        for rival in rivals {
+            slow_at_first(&rival.name, self.rivals, latency, GRANT_MESSAGES);
+        }
+        for racer in racers {
+            slow_at_first(&racer.name, Near::None, latency.millionths(RACER_LATENCY), RACE_MESSAGES);
         }
         all
     }

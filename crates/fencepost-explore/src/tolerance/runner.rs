@@ -103,6 +103,8 @@ pub(super) struct Runner<'a> {
     /// The faults of the file after which a rival was still there. `None` stands for any run with a rival.
     contested: BTreeSet<Option<Origin>>,
     is_out_of_budget: bool,
+    /// Whether the steps of a run were too many to list, so that no fault was aimed at its last ones.
+    pub has_unlisted_steps: bool,
     /// Whether an outage is the harm in question.
     pub seeks_outage: bool,
     pub serves_several_harms: bool,
@@ -142,6 +144,7 @@ impl<'a> Runner<'a> {
             unjudged: BTreeSet::new(),
             contested: BTreeSet::new(),
             is_out_of_budget: false,
+            has_unlisted_steps: false,
             seeks_outage: false,
             serves_several_harms: true,
             has_unrepeatable_run: false,
@@ -297,7 +300,7 @@ impl<'a> Runner<'a> {
             unrenewed: Span::ZERO,
             courses: trial.courses,
         };
-        self.is_out_of_budget |= trial.is_outline_full;
+        self.has_unlisted_steps |= trial.is_outline_full;
         for (plan, run) in trial.runs {
             for (property, failing) in broken_in(&self.target, &plan, &run) {
                 outcome.broken.entry(property).or_insert(failing);
@@ -371,7 +374,7 @@ impl<'a> Runner<'a> {
         if self.stop.is_raised() {
             return Some("the search was stopped".to_owned());
         }
-        if self.is_out_of_budget {
+        if self.is_out_of_budget || self.has_unlisted_steps {
             return Some("a run of the search was too long for its budget of steps".to_owned());
         }
         if self.has_unrepeatable_run {

@@ -1,14 +1,15 @@
 //! The moments at which a fault begins: just before each distinct step of a tenure in a recorded run.
 //!
 //! A step that repeats, such as a poll, a renewal or a heartbeat, counts with its first and its last occurrence.
+//! The holder's requests for a renewal also count with their second one, because a renewal can have two phases.
 
 use super::ends::Class;
 use super::faults::resize;
 use crate::axis::{Axis, lost_in_a_row, numbered};
 use crate::search::{NamedPlace, named_in_order};
 use fencepost_model::{
-    Call, ClientEvent, EventKind, Fault, FaultImpact, FaultParameter, Instant, OwnerId, Placement, Plan,
-    PlannedFault, PointKind, ProcessRole, Span, Target, TenureId,
+    Call, ClientEvent, Event, EventKind, Fault, FaultImpact, FaultParameter, Instant, OwnerId, Placement,
+    Plan, PlannedFault, PointKind, ProcessRole, Span, Target, TenureEvent, TenureId,
 };
 use fencepost_sim::{FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;
@@ -23,8 +24,15 @@ pub(super) struct Step {
     pub action: Action,
     /// Whether it belongs to a call that the holder began during its work. Late answers to its acquire do not.
     is_after_timer: bool,
-    /// Whether this is the last of several occurrences.
-    is_last: bool,
+    occurrence: Occurrence,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+enum Occurrence {
+    First,
+    Second,
+    /// The last of several.
+    Last,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -59,6 +67,12 @@ impl Step {
     fn is_timer(&self) -> bool {
         (self.phase, self.actor, &self.action)
             == (Phase::Holding, Actor::Holder, &Action::Point(PointKind::Wake, None))
+    }
+
+    pub fn is_renewal_request(&self) -> bool {
+        let is_sent =
+            matches!(&self.action, Action::Point(PointKind::Send, Some(label)) if label == "extend");
+        is_sent && self.actor == Actor::Holder
     }
 
     /// Whether a request or an answer of the holder is about to leave or to arrive.
@@ -151,6 +165,15 @@ impl Turn {
         turns
     }
 
+    /// The time at which the first server granted it, which is before its client knows.
+    pub fn first_vote(&self, run: &RunResult) -> Span {
+        let is_vote = |event: &&Event| match event.kind {
+            EventKind::Tenure(TenureEvent::Granted { tenure, .. }) => tenure == self.tenure,
+            _ => false,
+        };
+        run.history.iter().find(is_vote).map_or(self.granted, |event| event.at).since(Instant::START)
+    }
+
     pub fn client<'a>(&self, run: &'a RunResult) -> &'a str {
         run.roster.process(run.roster.process_of(self.owner))
     }
@@ -232,28 +255,37 @@ impl Turn {
             _ if at < self.released => Phase::Holding,
             _ => Phase::Releasing,
         };
-        let step = Step { phase, actor, action, is_after_timer: false, is_last: false };
+        let step = Step { phase, actor, action, is_after_timer: false, occurrence: Occurrence::First };
         Start { step: Arc::new(step), at, anchor: Arc::new(Anchor::Time) }
     }
 }
 
 fn first_and_last(all: Vec<Start>) -> Vec<Start> {
     let mut first: Vec<Start> = Vec::new();
-    let mut last: BTreeMap<Arc<Step>, Start> = BTreeMap::new();
+    let mut later: BTreeMap<Arc<Step>, Start> = BTreeMap::new();
     let mut has_timer_fired = false;
     for mut start in all {
         let Step { phase, actor, .. } = *start.step;
         let is_of_holder = phase == Phase::Holding && matches!(actor, Actor::Holder | Actor::ServerForHolder);
         has_timer_fired |= start.step.is_timer();
         Arc::make_mut(&mut start.step).is_after_timer = is_of_holder && has_timer_fired;
-        if first.iter().rev().all(|known| known.step != start.step) {
+        let Some(known) = first.iter().rfind(|known| known.step == start.step) else {
             first.push(start);
-        } else if start.step.actor != Actor::Rival && start.step.actor != Actor::Server {
-            Arc::make_mut(&mut start.step).is_last = true;
-            last.insert(start.step.clone(), start);
+            continue;
+        };
+        if actor == Actor::Rival || actor == Actor::Server {
+            continue;
         }
+        let is_new_phase = start.step.is_renewal_request() && known.at < start.at;
+        let second = Arc::new(Step { occurrence: Occurrence::Second, ..Step::clone(&start.step) });
+        if is_new_phase && !later.contains_key(&second) {
+            start.step = second;
+        } else {
+            Arc::make_mut(&mut start.step).occurrence = Occurrence::Last;
+        }
+        later.insert(start.step.clone(), start);
     }
-    first.into_iter().chain(last.into_values()).collect()
+    first.into_iter().chain(later.into_values()).collect()
 }
 
 impl Start {

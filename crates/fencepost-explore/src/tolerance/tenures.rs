@@ -43,6 +43,8 @@ pub(super) enum Rivals {
     Racing(u32),
     /// The last client asks at the worst moment. In the recorded run, it comes after this many tenures.
     Latecomer(u32),
+    /// The last client asks when the first server grants the lock, and may take the holder's other votes.
+    AtGrant,
     /// Two clients have two tenures each, and stay away for this long in between.
     Returning(Span),
     /// All ask at once, and the first holder works until this time. It stands for a queue ahead of the second.
@@ -55,6 +57,7 @@ impl Rivals {
     fn tenures(self) -> u32 {
         match self {
             Rivals::Racing(tenures) | Rivals::Latecomer(tenures) => tenures,
+            Rivals::AtGrant => 1,
             Rivals::Waiting(_) => 2,
             Rivals::Returning(_) | Rivals::Crowd => 3,
         }
@@ -102,6 +105,8 @@ pub(super) struct Tenure {
     /// The time at which the lock was first granted in its run; `None` if it never was.
     pub first_grant: Option<Span>,
     released: Instant,
+    /// The time from the first server's grant until the holder released the lock.
+    pub used: Span,
     shape: Shape,
     /// The part of the lease that was left when the holder released the lock, in hundredths.
     pub left: u64,
@@ -203,6 +208,7 @@ impl Tenure {
                 .as_ref()
                 .and_then(|it| Some(Span::from_micros(it.grants.first()?.at_us))),
             released: turn.released,
+            used: turn.released.since(Instant::START + turn.first_vote(run)),
             shape: Shape {
                 speed: Speed::Uneven,
                 work: Work::Longest,
@@ -271,7 +277,11 @@ pub(super) fn further_tenure(
     let speeds = [&speeds[..], &[by_link, Speed::Uneven, Speed::Drawn, by_link]].concat();
     let speed = speeds[number as usize % speeds.len()];
     let casts = [rivals, Rivals::Racing(1), Rivals::Racing(2), Rivals::Crowd, Rivals::Latecomer(1), rivals];
-    let rivals = casts[number as usize % casts.len()];
+    let mut rivals = casts[number as usize % casts.len()];
+    // With links of their own speeds, racing clients can split the votes for a whole run.
+    if speed == by_link {
+        rivals = [Rivals::Latecomer(1), Rivals::Latecomer(2), Rivals::AtGrant][number as usize % 3];
+    }
     let work = [work, work, work, Work::Drawn, Work::Drawn][number as usize % 5];
     tenure_with_luck(runner, Recipe { speed, work, rivals }, number)
 }
@@ -284,7 +294,10 @@ pub(super) fn tenure_with_luck(
 ) -> Result<Option<Rc<Tenure>>, String> {
     let key = (recipe, number);
     if !runner.further_tenures.contains_key(&key) && !runner.is_over() {
+        // Only the enumeration promises to try every step. Further tenures are a sample anyway.
+        let had_unlisted_steps = runner.has_unlisted_steps;
         let mut tenure = record(runner, FIRST_FURTHER_SEED + number, recipe)?;
+        runner.has_unlisted_steps = had_unlisted_steps;
         // Only the survey reads the usual events.
         tenure.usual.clear();
         tenure.starts.iter_mut().for_each(|start| runner.start_parts.share(start));
@@ -311,6 +324,10 @@ pub(super) fn record_with_run(
     if let Speed::OnceHeld(layout) = speed {
         let granted = Turn::all_in(&run)[0].granted.since(Instant::START);
         world = Arc::new(world.changed(|plan| runner.stage.slow_down(plan, layout, Some(granted))));
+        run = runner.record(&Candidate::unaimed(world.clone(), faults.clone()))?;
+    }
+    if rivals == Rivals::AtGrant {
+        world = Arc::new(world.with_arrival(Turn::all_in(&run)[0].first_vote(&run)));
         run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
     }
     let turns = Turn::all_in(&run);
@@ -349,7 +366,7 @@ fn struck_turn(
     let with_rival = turns.len().saturating_sub(1).min(rivals.tenures() as usize);
     let later = match rivals {
         Rivals::Returning(_) => turns.len() / 2..turns.len() - 1,
-        Rivals::Latecomer(_) => return 0,
+        Rivals::Latecomer(_) | Rivals::AtGrant => return 0,
         _ => 1..with_rival,
     };
     let rank = |index: &usize| {
@@ -397,7 +414,8 @@ fn draw_world(
         Rivals::Returning(absence) => stage.cast_return(&mut plan, absence),
         _ => stage.cast_duel(&mut plan, rivals.tenures()),
     };
-    if let (Rivals::Latecomer(tenures), Cast::Duel { .. }) = (rivals, cast)
+    let tenures = rivals.tenures();
+    if let (Rivals::Latecomer(_) | Rivals::AtGrant, Cast::Duel { .. }) = (rivals, cast)
         && plan.clients.len() > tenures as usize
     {
         let tenure = stage.start.min(FIRST_GRANT) + plan.workload.hold.max();

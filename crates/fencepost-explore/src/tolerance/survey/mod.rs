@@ -133,14 +133,15 @@ impl Surveyor<'_, '_> {
     }
 
     /// The steps at which a fault has the same effects as at the step before and the step after. In further tenures,
-    /// those two stand for them.
+    /// those two stand for them. No step stands for a renewal's request, before which the least of the lease is left.
     fn redundant(&self, in_order: &[Candidate]) -> Vec<Option<Aim>> {
         let short = |it| self.class_of(&self.with_shortest_crash(it)?);
         let classes =
             Vec::from_iter(in_order.iter().map(|it| self.class_of(it).map(|class| (class, short(it)))));
         let is_between = |three: &[Option<_>]| three[0].is_some() && three.iter().all(|it| *it == three[0]);
         let steps = classes.windows(3).zip(in_order.iter().skip(1)).filter(|(three, _)| is_between(three));
-        steps.map(|(_, candidate)| candidate.aim.clone()).collect()
+        let aims = steps.map(|(_, candidate)| candidate.aim.clone());
+        aims.filter(|aim| !aim.as_ref().is_some_and(|aim| aim.step.is_renewal_request())).collect()
     }
 
     /// Targets that take part in the tenure share its starts. The others share a third of them.
