@@ -78,20 +78,21 @@ fn below(cell: &Tolerated, exact: Threshold) -> Option<Flaw> {
     (breaks > exact.most).then_some(Flaw::FalseAlarm)
 }
 
-/// The flaws of the cells for one design. Each is printed with its cell.
+/// The flaws of the cells for one design. Each is printed with its cell. A lock that hardly grants anything may be unclear.
 fn flaws(design: &Design) -> Vec<Flaw> {
     let precision = design.precision();
     let around = |time: f64| Threshold { least: time - precision, most: time + precision };
     let mut all = Vec::new();
     let mut check = |scenario, exact: Threshold, judge: &dyn Fn(&Tolerated, Threshold) -> Option<Flaw>| {
         let cell = cell(design, scenario);
-        let flaw = judge(&cell, exact);
+        let flaw = judge(&cell, exact).filter(|flaw| *flaw != Flaw::Unclear || !design.can_time_out());
         flaw.inspect(|flaw| println!("{flaw:?} in {scenario:?}: {design:?} has {exact:?}, but {cell:?}"));
         all.extend(flaw);
     };
     let spare = around(design.spare());
     let of_time = |cell: &Tolerated, exact| above(cell, exact, f64::INFINITY, 1e9);
-    check(JobScenario::HolderPauses, spare, &of_time);
+    let pause = if design.can_lose_renewals() { Threshold { least: 0.0, ..spare } } else { spare };
+    check(JobScenario::HolderPauses, pause, &of_time);
     // A holder that renews is stopped in time by its deadline, unless it is paused.
     if design.renew.is_some() {
         return all;

@@ -10,6 +10,8 @@ use proptest::sample::select;
 const SLOW_SYNC: f64 = 0.020;
 /// The time for which Redlock waits for one server.
 const NODE_TIMEOUT: f64 = 0.050;
+/// The longest pause between two attempts of the quorum lock that were not outbid.
+const CONTENDERS_PAUSE: f64 = 0.060;
 /// The share of a lease that the locks allow for the drift of clocks.
 const DRIFT_ALLOWANCE: f64 = 0.001;
 
@@ -67,6 +69,18 @@ impl Design {
         matches!(self.protocol, Protocol::Redis | Protocol::Redlock)
     }
 
+    /// Whether a round trip can outlast Redlock's time-out, as `compare` warns. Acquires can then fail for a whole run.
+    pub fn can_time_out(&self) -> bool {
+        self.protocol == Protocol::Redlock && 2.0 * self.latency > NODE_TIMEOUT
+    }
+
+    /// Whether all renewals of a tenure can fail without a fault: they time out, or contenders outbid them.
+    /// `spare` leaves out such luck, so it is then only an upper bound.
+    pub fn can_lose_renewals(&self) -> bool {
+        let is_outbid = self.protocol == Protocol::Quorum && 4.0 * self.latency > CONTENDERS_PAUSE;
+        self.renew.is_some() && (self.can_time_out() || is_outbid)
+    }
+
     /// The longest pause, or jump of a server's clock, after which there is one holder. It is negative if there can be two
     /// without a fault.
     pub fn spare(&self) -> f64 {
@@ -102,7 +116,8 @@ impl Design {
             // A near majority grants it after a handshake and a request. The holder waits for the far servers too.
             Protocol::Redlock => f64::min(4.0 * self.latency, NODE_TIMEOUT) - 3.0 * self.fast(),
             // A rival counts from the first acceptor. The last of the majority needs a new connection, and a sync.
-            Protocol::Quorum => 4.0 * self.latency + SLOW_SYNC - self.fast(),
+            // On a fast network, that sync waits for the one of the first phase.
+            Protocol::Quorum => f64::max(4.0 * self.latency + SLOW_SYNC, 2.0 * SLOW_SYNC) - self.fast(),
         }
     }
 
@@ -130,10 +145,9 @@ impl Design {
     /// The age that a lease of Redlock reaches if every renewal times out. The first still extends it, over an open
     /// connection. The holder relies on it until its own deadline.
     fn age_without_answers(&self, renew: f64) -> f64 {
-        let can_time_out = self.protocol == Protocol::Redlock && 2.0 * self.latency > NODE_TIMEOUT;
         let holds = self.tenure().min(self.lease * (1.0 - DRIFT_ALLOWANCE));
         let extended = 2.0 * self.fast() + renew + self.fast().max(NODE_TIMEOUT - self.latency);
-        if can_time_out { holds - extended } else { 0.0 }
+        if self.can_time_out() { holds - extended } else { 0.0 }
     }
 
     /// The time for which a rival respects a lease.

@@ -51,6 +51,14 @@ fn a_renewal_that_slow_messages_time_out_is_no_bug() {
     assert!(blame.inside.is_empty() && blame.outside.contains(KEEPS_RENEWING), "{blame:?}");
 }
 
+#[test]
+fn a_renewal_that_contenders_outbid_on_a_slow_network_is_no_bug() {
+    let text = "lock = 'quorum'\nlength = '30s'\nclients.count = 3\nworkload.hold = '2500ms'\n\
+                settings = { ttl = '2s', renew = '500ms' }\nnetwork.latency = '100ms'\ndisk.sync = '20ms'";
+    let blame = blame(text, 40);
+    assert!(blame.inside.is_empty() && blame.outside.contains(KEEPS_RENEWING), "{blame:?}");
+}
+
 /// Two of three servers lose their data at the first grant.
 const FORGETFUL_QUORUM: &str = "lock = 'quorum'\nlength = '12s'\nclients.count = 3\n\
     settings = { ttl = '2s', durability = 'none' }\n\

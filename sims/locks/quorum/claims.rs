@@ -28,5 +28,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     claims.extend(owner_claims_with(Tokens::Assuming(&durable), &[way], context));
     claims.extend([FENCING, OWNERSHIP, TRUTHFUL].map(|property| claim(property, durable.clone())));
     claims.extend([PROGRESS, WELL_BEHAVED].map(always));
+    // Each new acquire of a contender outbids a renewal that is under way. Only their pauses let it through.
+    let usual_pause = (settings.retry_min + settings.retry_max).millionths(500_000);
+    claims.push(claim(KEEPS_RENEWING, vec![at_most(Assumption::TimelyAnswers, usual_pause)]));
     claims
 }
