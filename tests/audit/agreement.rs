@@ -179,7 +179,10 @@ fn by_advise(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
     }
     // Any other row without a tolerance calls no size safe.
     let safe = seconds(&row["safe"]).unwrap_or(0.0);
-    let is_lax = of_grid < setting.size.1 && exceeds(safe, of_grid);
+    // The grid has two digits, so `advise` may find the edge between its safe and its failing size.
+    let breaks = [Harm::Data, Harm::Exclusion].map(|harm| answer.margin(harm).and_then(|it| it.breaks));
+    let is_between = breaks.into_iter().flatten().reduce(f64::min).is_some_and(|breaks| safe < breaks);
+    let is_lax = of_grid < setting.size.1 && exceeds(safe, of_grid) && !is_between;
     let allowance = 2.0 * setting.retry() + 8.0 * round_trip;
     let is_comparable =
         is_whole_axis(setting) && !setting.is_preset() && axis != "cut.hold" && axis != "down.hold";

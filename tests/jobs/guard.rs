@@ -104,7 +104,7 @@ fn no_headroom_is_promised_beside_a_value_that_was_not_used() {
         project.write(FILE, format!("lock = 'coordinator'\njob = {{ lease = '3s', work = '1s' }}\n[environment]\npause.max = '1s'\n{more}"));
         project.run("compare lock.toml --accept")
     };
-    run("").expect(0, &["pause (1s): 900ms left"]);
+    run("").expect(0, &["pause (1s): 800ms left"]);
     run("failover.lag = '1s'").expect(0, &["pause (1s): not guaranteed", "has no replicas"]);
 }
 

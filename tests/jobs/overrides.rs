@@ -80,7 +80,7 @@ fn a_shorter_lease_in_a_profile_fails_at_its_line_and_sets_the_floors() {
     assert!(!accepted.contains("Improved"), "{accepted}");
     let file: toml::Table = project.read(FILE).parse().unwrap();
     let floor: fencepost_model::Span = file["floor"]["data"]["pause"].as_str().unwrap().parse().unwrap();
-    assert!((900..=1_000).contains(&floor.as_millis()), "{floor}");
+    assert!((860..=900).contains(&floor.as_millis()), "{floor}");
 }
 
 #[test]

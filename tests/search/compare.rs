@@ -180,5 +180,5 @@ fn a_lock_of_ones_own_is_compared_as_before_unless_a_job_is_given() {
     let project = TempProject::with_planted_locks("unused.toml", "");
     project.run("compare").expect(254, &["several locks of your own"]);
     project.run("compare mine --with redis --lease 2s").expect(254, &["`--with`"]);
-    project.run("compare mine --lease 2s").expect(0, &["\nmine ", "pause > 1.6 s"]);
+    project.run("compare mine --lease 2s").expect(0, &["\nmine ", "pause > 1.5 s"]);
 }

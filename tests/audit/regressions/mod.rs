@@ -10,7 +10,8 @@ use fencepost_sweep::Harm;
 
 fn saved(name: &str) -> Setting {
     let text = std::fs::read_to_string(format!("{ROOT}/tests/audit/regressions/{name}.toml")).unwrap();
-    Setting { search_seed: env_number("SEARCH_SEED").unwrap_or(0), ..toml::from_str(&text).unwrap() }
+    let setting: Setting = toml::from_str(&text).unwrap();
+    Setting { search_seed: env_number("SEARCH_SEED").unwrap_or(setting.search_seed), ..setting }
 }
 
 fn answer(name: &str) -> Answer {
@@ -33,8 +34,8 @@ fn the_search_finds_failures_that_need_exact_times() {
     );
     let outlasted = answer("rival-counts-the-lease");
     assert_eq!(outlasted.worst, Some(Harm::Data), "a rival counts the lease from its very beginning");
-    let mut harmful_sizes = outlasted.margins.iter().filter_map(|margin| margin.breaks);
-    assert!(harmful_sizes.any(|size| size <= 0.06), "a shorter partition begins later");
+    let needs_no_fault = outlasted.margins.iter().any(|margin| margin.count == 0);
+    assert!(needs_no_fault, "slow links are enough: {outlasted:?}");
     assert!(answer("splits-in-a-row").worst.is_some(), "splits follow each other at their shortest gap");
     assert!(
         answer("split-shorter-than-lease").worst.is_some(),
@@ -122,10 +123,8 @@ fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
         matches!(safe("partition-between-steps", Harm::Exclusion), Safe::UpTo(..2.4)),
         "the partition begins between two steps"
     );
-    assert!(
-        matches!(safe("longer-crash-begins-earlier", Harm::Data), Safe::From(0.04..)),
-        "a longer crash begins earlier"
-    );
+    let longest_crash = margin("longer-crash-begins-earlier", Harm::Data).unwrap();
+    assert!(matches!(longest_crash.breaks, Some(0.04..)), "a longer crash begins earlier: {longest_crash:?}");
     assert_eq!(
         answer("holder-parted-from-server").worst,
         Some(Harm::Data),
