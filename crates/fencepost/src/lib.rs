@@ -65,6 +65,7 @@ mod command;
 mod compat;
 mod config;
 mod left_out;
+mod numbered_file;
 mod output;
 mod output_file;
 mod progress;

@@ -3,8 +3,9 @@
 use super::new::schema_line;
 use super::shared_args::ExecutionArgs;
 use super::{Outcome, index, outcome};
+use crate::numbered_file::save_working_file;
 use crate::output::{print, print_data, print_stderr};
-use crate::output_file::{check_writable, is_stdout, save_and_say, save_working_file};
+use crate::output_file::{check_writable, is_stdout, save_and_say};
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;

@@ -36,8 +36,8 @@ mod verify;
 #[cfg(feature = "full")]
 mod worker;
 
+use crate::numbered_file::save_working_file;
 use crate::output::{colours_on_stderr, print, print_data, print_stderr};
-use crate::output_file::save_working_file;
 use crate::supervisor::Supervision;
 use clap::Subcommand;
 use fencepost_model::Plan;

@@ -1,8 +1,8 @@
 //! Reports a modified plan whose run hung or crashed the process. No seed reproduces it, so it is saved to a
 //! file.
 
+use crate::numbered_file::save_finding;
 use crate::output::print_stderr;
-use crate::output_file::save_finding;
 use crate::typed_command::quoted_path;
 use fencepost_model::{Finding, Plan, property_name};
 use fencepost_report::sentence;

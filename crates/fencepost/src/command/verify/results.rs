@@ -2,8 +2,9 @@
 
 use crate::command::outcome::append_to_job_summary;
 use crate::command::run::args::RunFormat;
+use crate::numbered_file::{free_name, save_finding, save_working_file};
 use crate::output::{print, print_data, print_stderr};
-use crate::output_file::{free_name, save, save_finding, save_page, save_working_file};
+use crate::output_file::{save, save_page};
 use fencepost_report::verify::{self as report, LockAnswer, PromiseReport};
 use fencepost_sweep::{Exit, OutputFolder, REGRESSIONS, Refused, SCENARIO_FOLDER};
 use serde::{Deserialize, Serialize};
