@@ -1,9 +1,9 @@
 //! Tests that blame follows from the faults that bear on a violation: each fault with a sound lock, and with a bug.
 
 use super::blame::standings;
-use crate::support::parse_scenario;
-use fencepost_model::Standing;
+use crate::support::{parse_scenario, run_plan};
 use fencepost_model::property_name::{AVAILABLE, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, KEEPS_RENEWING};
+use fencepost_model::{Instant, Plan, Span, Standing};
 use std::collections::BTreeSet;
 
 /// The properties that some runs violate inside the claims, and those that they violate outside.
@@ -78,4 +78,17 @@ fn votes_that_a_crowd_splits_are_no_bug() {
                 settings = { nodes = 9, node-timeout = '25ms', retry-min = '1ms', retry-max = '10ms' }";
     let blame = blame(text, 1);
     assert!(blame.inside.is_empty() && blame.outside.contains(AVAILABLE), "{blame:?}");
+}
+
+#[test]
+fn a_run_outlasts_the_last_job_that_was_claimed() {
+    let text = "title = 'x'\nlock = 'redis'\nlength = '5s'\nsettings = { ttl = '1s', renew = '300ms' }\n\
+                variant.it = { gate = 'if-version', provider = 'none' }\n\
+                workload = { use = 'claim-first', hold = '30s' }";
+    let scenario = parse_scenario("long-job", text);
+    let finishes_work = |format| {
+        let run = run_plan(&Plan { format, ..scenario.plan("it", 0) });
+        run.ended_at.since(Instant::START) > Span::from_secs(30)
+    };
+    assert_eq!([5, 6].map(finishes_work), [false, true], "older plans keep their length");
 }
