@@ -33,8 +33,6 @@
 
 #[macro_use]
 mod data_sheet;
-#[cfg(feature = "simulator")]
-mod compat;
 mod locks;
 #[cfg(feature = "simulator")]
 pub mod presets;

@@ -6,8 +6,8 @@
 
 use crate::support::advice::{Advised, ORDINARY, THOROUGH, parsed};
 use crate::support::{CATALOGUE, sample};
-use fencepost::advise::{Headroom, MeasuredTolerance, MissingFigure, formula};
 use fencepost::{StopFlag, ViolationSignature, shrink_found};
+use fencepost_job::advise::{Headroom, MeasuredTolerance, MissingFigure, formula};
 use fencepost_model::{Hazard, Site, ToleratedAmount, property_name};
 use fencepost_sim::Runtime;
 

@@ -8,12 +8,13 @@
 
 use crate::support::advice_files::generate_file;
 use crate::support::{CATALOGUE, env_number};
-use fencepost::advise::{
+use fencepost::StopFlag;
+use fencepost_job::advise::{
     AdviceResult, AdviseOptions, Agreement, HazardResult, Headroom, PlaceSample, advise,
 };
-use fencepost::remedies::{Remedies, RemedyChange, remedies};
-use fencepost::{StopFlag, report};
+use fencepost_job::remedies::{Remedies, RemedyChange, remedies};
 use fencepost_model::{Gate, Hazard, ToleratedAmount};
+use fencepost_report as report;
 use fencepost_scenario::{Advice, parse_advice};
 use fencepost_sim::Runtime;
 use std::collections::BTreeSet;

@@ -1,9 +1,10 @@
 //! Tests that `fencepost advise` fails in CI on changes that weaken a lock, and points at their lines.
 
 use crate::support::advice::{Advised, THOROUGH};
-use fencepost::advise::{HeadroomLossReason, changes};
-use fencepost::{StopFlag, report};
+use fencepost::StopFlag;
+use fencepost_job::guard::{HeadroomLossReason, changes};
 use fencepost_model::Hazard;
+use fencepost_report as report;
 
 const WATCHDOG: &str = r#"
 lock = { preset = "redisson-rlock", lockWatchdogTimeout = "30s" }

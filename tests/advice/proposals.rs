@@ -1,9 +1,11 @@
 //! Tests the outage in which a healthy holder keeps its lock, and the changes that `fencepost advise` proposes.
 
 use crate::support::advice::{Advised, THOROUGH};
-use fencepost::advise::{AdviseOptions, Headroom, HeadroomLossReason, MeasuredTolerance, PlaceSample};
-use fencepost::{StopFlag, report};
+use fencepost::StopFlag;
+use fencepost_job::advise::{AdviseOptions, Headroom, MeasuredTolerance, PlaceSample};
+use fencepost_job::guard::HeadroomLossReason;
 use fencepost_model::{Hazard, SettingValue};
+use fencepost_report as report;
 
 /// Runs `advise` at every fourth place.
 fn sampled(file: &str) -> Advised {

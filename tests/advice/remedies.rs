@@ -2,12 +2,13 @@
 
 use crate::support::CATALOGUE;
 use crate::support::advice::{Advised, ORDINARY, THOROUGH};
-use fencepost::remedies::{REPORTED_PROPERTIES, Remedies, RemedyChange, RemedyResult, remedies};
-use fencepost::{StopFlag, report};
+use fencepost::StopFlag;
+use fencepost_job::remedies::{REPORTED_PROPERTIES, Remedies, RemedyChange, RemedyResult, remedies};
 use fencepost_model::property_name::{
     EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, NO_LOST_UPDATE, PROGRESS,
 };
 use fencepost_model::{Gate, Hazard, Span, ToleratedAmount};
+use fencepost_report as report;
 
 struct RemedyReport {
     remedies: Remedies,

@@ -1,7 +1,7 @@
 //! Tests that the results of `advise` for SQL locks match the libraries' documented and measured behaviour.
 
 use crate::support::advice::Advised;
-use fencepost::advise::Headroom;
+use fencepost_job::advise::Headroom;
 use fencepost_model::Hazard;
 
 /// Runs `advise` for a preset whose lock is held for up to 500 ms.  

@@ -1,10 +1,10 @@
 //! Tests that a run gets the same verdicts when it is exported as a history and read back.
 
 use crate::support::{CATALOGUE, quick_plans, record_plan};
-use fencepost::check::Rules as RunRules;
-use fencepost::check::export;
-use fencepost::history::read::Reader;
-use fencepost::history::{HistoryRules, HistoryVerdict, Model, Report, judge_all};
+use fencepost_check::Rules as RunRules;
+use fencepost_check::export;
+use fencepost_history::read::Reader;
+use fencepost_history::{HistoryRules, HistoryVerdict, Model, Report, judge_all};
 use fencepost_model::{EventKind, UseCase, Verdict, property_name};
 use std::collections::BTreeMap;
 use std::sync::Arc;

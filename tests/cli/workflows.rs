@@ -4,7 +4,7 @@
 use crate::support::{
     BINARY, CommandOutput, GitHubEvent, ROOT, TempProject, command_in, run_workflow, run_workflow_on, succeed,
 };
-use fencepost::store::StoredSweep;
+use fencepost_sweep::store::StoredSweep;
 use std::process::Command;
 use yaml_rust2::YamlLoader;
 

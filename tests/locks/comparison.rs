@@ -1,7 +1,7 @@
 //! Tests that all comparison scenarios use the same locks, and that the published report covers them all.
 
 use crate::support::{CATALOGUE, ROOT, shipped_scenarios};
-use fencepost::report::page::sections;
+use fencepost_report::page::sections;
 use fencepost_scenario::Scenario;
 
 fn comparison_scenarios() -> Vec<Scenario> {

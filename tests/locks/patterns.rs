@@ -5,9 +5,9 @@ use crate::support::advice::Advised;
 use crate::support::{
     CATALOGUE, INDEX, TempProject, parse_scenario, record_plan, run_plan, shipped, shipped_scenarios,
 };
-use fencepost::report::{sentence, shrunk};
 use fencepost::{StopFlag, shrink};
 use fencepost_model::{UseCase, property_name};
+use fencepost_report::{sentence, shrunk};
 use fencepost_sim::Runtime;
 
 /// Each lock reaches exactly the number of simultaneous holders that it allows. The property checkers would

@@ -1,6 +1,6 @@
 //! Every format has a number, and a newer one is refused with a sentence that says so.
 
-use super::release::Release;
+use super::release::{PROMISED, Release};
 use crate::support::TempProject;
 use serde_json::Value;
 
@@ -36,9 +36,8 @@ fn a_log_of_try_is_judged_again() {
 }
 
 fn project() -> TempProject {
-    let [.., release] = Release::all();
-    let project = release.project();
-    project.write("detection.json", release.read("json/detection.json"));
+    let project = PROMISED.project();
+    project.write("detection.json", PROMISED.read("json/detection.json"));
     project
 }
 

@@ -1,48 +1,19 @@
 //! Tests that today's build accepts what each release wrote, and what users wrote for it. `README.md` in this
 //! folder describes the corpus.
 
-#[macro_use]
-mod api_macros;
 mod checks;
 mod fields;
 mod formats;
-mod lock_project;
+#[rustfmt::skip]
+#[allow(dead_code, unused_imports, reason = "it only has to compile")]
+#[path = "7fbee4da/guides.rs"]
+mod guides;
 mod old_files;
-mod old_rust_names;
+mod programs;
 mod release;
 
-// These fail to compile if something that a release exported is gone.
-#[rustfmt::skip]
-#[allow(deprecated, unused_imports, reason = "it only names things")]
-#[path = "00210ff7/api.rs"]
-mod api_00210ff7;
-#[rustfmt::skip]
-#[allow(deprecated, unused_imports, reason = "it only names things")]
-#[path = "93d2a312/api.rs"]
-mod api_93d2a312;
-#[rustfmt::skip]
-#[allow(deprecated, unused_imports, reason = "it only names things")]
-#[path = "a7ac828d/api.rs"]
-mod api_a7ac828d;
-#[rustfmt::skip]
-#[allow(deprecated, unused_imports, reason = "it only names things")]
-#[path = "aaf5b78b/api.rs"]
-mod api_aaf5b78b;
-#[rustfmt::skip]
-#[allow(deprecated, unused_imports, reason = "it only names things")]
-#[path = "db900f8/api.rs"]
-mod api_db900f8;
-#[rustfmt::skip]
-#[allow(deprecated, unused_imports, reason = "it only names things")]
-#[path = "e31ba632/api.rs"]
-mod api_e31ba632;
-#[rustfmt::skip]
-#[allow(deprecated, unused_imports, reason = "it only names things")]
-#[path = "f9526dda/api.rs"]
-mod api_f9526dda;
-
 use crate::support::TempProject;
-use release::Release;
+use release::{PROMISED, Release};
 use std::collections::BTreeSet;
 
 /// Something that worked in a release and fails today.
@@ -58,11 +29,11 @@ impl Break {
     }
 }
 
-/// Runs one part of the guard on every release. Fails if it finds a break.
-fn guard(mut find_breaks: impl FnMut(&Release) -> Vec<Break>) {
+/// Runs one part of the guard on these releases. Fails if it finds a break.
+fn guard(releases: &[Release], mut find_breaks: impl FnMut(&Release) -> Vec<Break>) {
     let mut problems = Vec::new();
-    for release in Release::all() {
-        for Break { what, message } in find_breaks(&release) {
+    for release in releases {
+        for Break { what, message } in find_breaks(release) {
             problems.push(format!("{}: `{what}` no longer works: {message}", release.name));
         }
     }
@@ -72,51 +43,31 @@ fn guard(mut find_breaks: impl FnMut(&Release) -> Vec<Break>) {
 #[test]
 #[ignore = "needs the gate"]
 fn released_files_and_json_fields_still_work() {
-    guard(|release| checks::breaks(release, false));
+    guard(&Release::all(), |release| checks::breaks(release, false));
 }
 
 #[test]
 #[ignore = "needs tracing, git, redis-server"]
 fn released_commands_that_start_programs_still_work() {
-    guard(|release| checks::breaks(release, true));
+    guard(&Release::all(), |release| checks::breaks(release, true));
 }
 
-/// The parser rejects a wrong command, flag or value before it reaches `--help`. So nothing has to run, and
-/// a hidden alias passes.
+/// The parser rejects a wrong command, flag or value before it reaches `--help`. So nothing has to run.
 #[test]
 #[ignore = "needs the gate"]
 fn released_commands_and_flags_are_accepted() {
-    let mut seen = BTreeSet::new();
-    guard(|release| {
+    guard(&[PROMISED], |release| {
         let lines = release.read("command-line.txt");
         assert!(lines.lines().count() > 100, "{} has too few commands and flags", release.name);
-        refused_lines(lines.lines().filter(|line| seen.insert(line.to_string())), "{} --help")
+        refused_lines(lines.lines())
     });
 }
 
-/// A term that today's index does not list is looked up, because it may be a hidden alias.
-#[test]
-#[ignore = "needs the gate"]
-fn released_terms_are_explained() {
-    let index = TempProject::new().run("explain").expect(0, &[]);
-    let listed: Vec<&str> = index.lines().filter(|line| line.starts_with("  ")).collect();
-    let listed: BTreeSet<&str> = listed.iter().flat_map(|line| line.split(',')).map(str::trim).collect();
-    let mut seen = BTreeSet::new();
-    guard(|release| {
-        let terms = release.read("terms.txt");
-        assert!(terms.lines().count() > 100, "{} has too few terms", release.name);
-        refused_lines(
-            terms.lines().filter(|term| !listed.contains(term) && seen.insert(term.to_string())),
-            "explain {}",
-        )
-    });
-}
-
-/// Runs the command `template` once for each line, and returns the lines for which it fails.
-fn refused_lines<'a>(lines: impl Iterator<Item = &'a str>, template: &str) -> Vec<Break> {
+/// The command lines that the parser refuses.
+fn refused_lines<'a>(lines: impl Iterator<Item = &'a str>) -> Vec<Break> {
     let project = TempProject::new();
     let refused = |line: &str| {
-        let output = project.run(&template.replace("{}", line));
+        let output = project.run(&format!("{line} --help"));
         (output.code != 0).then(|| Break::new(line, output.stderr))
     };
     lines.filter_map(refused).collect()
@@ -125,8 +76,8 @@ fn refused_lines<'a>(lines: impl Iterator<Item = &'a str>, template: &str) -> Ve
 #[test]
 fn removed_commands_flags_and_values_are_noticed() {
     let removed = ["walk", "run --gone", "run --format gone", "run --seeds", "list gone"];
-    let lines = ["run --seeds 2", "teeth"].into_iter().chain(removed);
-    let found: Vec<String> = refused_lines(lines, "{} --help").into_iter().map(|it| it.what).collect();
+    let lines = ["run --seeds 2", "detection"].into_iter().chain(removed);
+    let found: Vec<String> = refused_lines(lines).into_iter().map(|it| it.what).collect();
     assert_eq!(found, removed);
 }
 
@@ -136,7 +87,7 @@ fn removed_commands_flags_and_values_are_noticed() {
 #[ignore = "needs the gate"]
 fn released_scenarios_load() {
     let mut seen = BTreeSet::new();
-    guard(|release| {
+    guard(&Release::all(), |release| {
         let project = TempProject::new();
         release::unpack(&release.path("scenarios.tar.gz"), &project);
         let files = release::files_in(project.folder.path());
@@ -170,12 +121,12 @@ fn a_scenario_that_does_not_load_is_noticed_among_others() {
 
 #[test]
 #[ignore = "needs the gate"]
-fn released_lock_projects_compile() {
-    guard(lock_project::breaks);
+fn the_released_lock_project_compiles() {
+    guard(&[PROMISED], programs::breaks_of_lock_project);
 }
 
 #[test]
 #[ignore = "needs --long"]
-fn long_sweep_of_released_lock_projects_with_cargo() {
-    guard(lock_project::breaks_with_cargo);
+fn long_sweep_of_released_programs_with_cargo() {
+    guard(&[PROMISED], programs::breaks_with_cargo);
 }

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Records the interface of a released binary: `record.py BINARY FOLDER`.
+"""Records the interface of a release: `record.py BINARY CHECKOUT FOLDER`.
 
-Writes FOLDER/command-line.txt, FOLDER/terms.txt and the JSON output of every check in FOLDER/checks.toml that has `fields`.
+Writes FOLDER/command-line.txt, and the JSON output of every check in FOLDER/checks.toml that has `fields`.
 Needs Python 3.11. release.rs describes the other steps of adding a release.
 """
 
@@ -14,10 +14,10 @@ import tempfile
 import tomllib
 from pathlib import Path
 
-BINARY, RELEASE = (Path(argument).resolve() for argument in sys.argv[1:])
+BINARY, CHECKOUT, RELEASE = (Path(argument).resolve() for argument in sys.argv[1:])
 ENVIRONMENT = {**os.environ, "FENCEPOST_COMMAND": "fencepost", "NO_COLOR": "1"}
 # Commands that `--help` does not list.
-HIDDEN = ["man", "worker", "survey", "advise", "remedies"]
+HIDDEN = ["man", "worker", "survey"]
 # A flag without a list of possible values is recorded with the first of these that it accepts.
 VALUES = ["2", "2s", "1/2", "w1:9:31s", "w1:9", "w1:9:kill", "pause.hold", "pause.hold=300ms", "pause", "mutex",
           "exclusive-grant", "ttl", "flash-sale", "who=pod", "acquired=got", "ms", "UTC", "dmy", "times",
@@ -60,10 +60,13 @@ def command_lines():
                     yield f"{command} {name}"
 
 
-def terms():
-    lists = re.findall(r"^[A-Z].*\n((?:  .*\n)+)", run(["explain"]).stdout, re.MULTILINE)
-    words = {word.strip() for text in lists for word in text.split(",")}
-    return sorted(word for word in words if re.fullmatch(r"\S+", word))
+def documented_commands():
+    """Yields the commands of the manual, without what they pass to another program. Placeholders rule some out."""
+    for page in sorted([CHECKOUT / "README.md", *CHECKOUT.glob("docs/*.md")]):
+        for command in re.findall(r"(?m)(?:^|^\$ |`)fencepost ([^`#|>\n]+)", page.read_text()):
+            line = " ".join(command.split(" -- ")[0].split())
+            if re.fullmatch(r"[\w ./@=:,*-]+", line) and accepts(line):
+                yield line
 
 
 def record_output(check):
@@ -83,7 +86,7 @@ def record_output(check):
         (RELEASE / "json" / check["fields"]).write_text(output.replace(str(BINARY), "fencepost"))
 
 
-(RELEASE / "command-line.txt").write_text("".join(f"{line}\n" for line in command_lines()))
-(RELEASE / "terms.txt").write_text("".join(f"{term}\n" for term in terms()))
+LINES = dict.fromkeys([*command_lines(), *documented_commands()])
+(RELEASE / "command-line.txt").write_text("".join(f"{line}\n" for line in LINES))
 for check in tomllib.loads((RELEASE / "checks.toml").read_text())["check"]:
     record_output(check)

@@ -2,30 +2,30 @@
 //!
 //! To add a release:
 //!
-//! 1. Copy the folder of the last release, and add the new commit to `RELEASES`.
-//! 2. Write the contents of `files/` again with the released binary. Pack folders as `.tar.gz`: the tests unpack
-//!    them.
-//! 3. Add checks for new commands, formats and keys to `checks.toml`. Drop those that only repeat an earlier
-//!    release.
+//! 1. Create a folder with the name of its commit, and add that to `RELEASES`.
+//! 2. Write one file of each kind into `files/` with the released binary. Pack folders as `.tar.gz`: the tests
+//!    unpack them.
+//! 3. Open each of them with a check in `checks.toml`.
 //! 4. Pack the `.toml` files of `scenarios/` as `scenarios.tar.gz`.
-//! 5. Create a lock project named `lock-COMMIT`. Copy its manifest and sources to `lock-project/`, with `.txt`
-//!    appended to each name. In the manifest, replace the path of the checkout with `{{checkout}}`.
-//! 6. Run `tests/released/record.py BINARY FOLDER`. It writes `command-line.txt`, `terms.txt` and `json/`.
-//! 7. Write `api.rs` with the commands below, and add it as a module to `mod.rs`.
 //!
-//! ```sh
-//! RUSTC_BOOTSTRAP=1 RUSTDOCFLAGS="--cfg madsim --cfg tokio_unstable -Z unstable-options --output-format json" \
-//!     cargo doc --workspace --no-deps
-//! tests/released/record_api.py target/doc --closed > FOLDER/api.rs
-//! ```
+//! If the promise about programs moves to that release, also change `PROMISED`, and move these parts there:
+//!
+//! 5. The checks with `fields`. `tests/released/record.py BINARY CHECKOUT FOLDER` then writes `json/` and
+//!    `command-line.txt`.
+//! 6. `programs.tar.gz`. In its manifests, `{{checkout}}` stands for the path of the checkout.
+//! 7. `guides.rs`.
 
 use crate::support::{ROOT, TempProject};
 use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The commit of each release, oldest first.
-const RELEASES: [&str; 7] =
-    ["db900f8", "a7ac828d", "00210ff7", "e31ba632", "93d2a312", "f9526dda", "aaf5b78b"];
+const RELEASES: [&str; 9] = [
+    "db900f8", "a7ac828d", "00210ff7", "e31ba632", "93d2a312", "f9526dda", "aaf5b78b", "99719a0e", "7fbee4da",
+];
+
+/// The release whose manual programs may rely on.
+pub const PROMISED: Release = Release { name: "7fbee4da" };
 
 pub struct Release {
     pub name: &'static str,

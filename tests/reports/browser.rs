@@ -1,8 +1,8 @@
 //! Writes pages with steppers, and runs the tests in `tests/browser` on them in Chromium.
 
 use crate::support::{CATALOGUE, INDEX, ROOT, TempProject, command_in, succeed};
-use fencepost::report::replay_html;
 use fencepost_model::{ClientEvent, Event, EventKind, Finding, ProcessId, TraceEvent};
+use fencepost_report::replay_html;
 use fencepost_sim::Runtime;
 use std::sync::Arc;
 

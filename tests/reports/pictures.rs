@@ -1,12 +1,12 @@
 //! Tests that the pictures and the story of a failure show every event that its evidence rests on.
 
 use crate::support::{CATALOGUE, INDEX};
-use fencepost::report::{
-    Picture, PictureOptions, ReplayOptions, failure_pictures, picture, replay_html, replay_story,
-};
 use fencepost_explore::replay as replay_case;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Access, Evidence};
+use fencepost_report::{
+    Picture, PictureOptions, ReplayOptions, failure_pictures, picture, replay_html, replay_story,
+};
 use fencepost_sim::Runtime;
 use fencepost_sweep::{Replayed, RunRequest, ScenarioIndex, Selection};
 use serde_json::Value;
@@ -130,7 +130,7 @@ fn every_kind_of_failure_shows_the_holdings_that_its_sentence_names() {
             let times = picture.labels.iter().find(|label| label.text == "time").unwrap();
             let (caption, lanes): (Vec<_>, Vec<_>) =
                 picture.labels.iter().partition(|it| it.bottom < times.top);
-            let numbers = |labels: Vec<&fencepost::report::PlacedText>| -> BTreeSet<String> {
+            let numbers = |labels: Vec<&fencepost_report::PlacedText>| -> BTreeSet<String> {
                 let after_marks = labels.into_iter().flat_map(|label| label.text.split('#').skip(1));
                 after_marks.map(|rest| rest.chars().take_while(char::is_ascii_digit).collect()).collect()
             };

@@ -3,10 +3,10 @@
 use crate::support::{
     BINARY, CATALOGUE, CommandOutput, INDEX, TempProject, command_in, sample, seeds, sleep_millis,
 };
-use fencepost::report::StoredTextRenderer;
-use fencepost::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep, pruning};
 use fencepost::{RunEvent, RunRequest, Seeds, Selection, StopFlag, SweepOptions, sweep_and_store};
+use fencepost_report::StoredTextRenderer;
 use fencepost_sweep::OutputFolder;
+use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep, pruning};
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
@@ -228,7 +228,7 @@ fn a_killed_sweep_leaves_readable_results() {
         assert_eq!(whole.runs + missing, 6 * 400, "moment {moment}");
         if stored.head.finished.is_none() {
             unfinished += 1;
-            assert!(fencepost::report::stored::in_short(&stored, &whole).contains("not finished"));
+            assert!(fencepost_report::stored::in_short(&stored, &whole).contains("not finished"));
         }
         stored.cases().unwrap();
     }

@@ -3,8 +3,8 @@
 
 use crate::support::{CATALOGUE, INDEX, TempProject};
 use fencepost::StopFlag;
-use fencepost::detection::{AttemptLimits, DetectionMethod, planted, search_for_defect};
-use fencepost::search::SearchTarget;
+use fencepost_explore::detection::{AttemptLimits, DetectionMethod, planted, search_for_defect};
+use fencepost_explore::search::SearchTarget;
 use fencepost_sim::Runtime;
 use std::fmt::Write;
 

@@ -1,8 +1,8 @@
 //! Tests the grid: what its cells say, the search behind `held`, and the options that choose locks and ask a question.
 
 use crate::support::{CATALOGUE, INDEX, ROOT, TempProject};
-use fencepost::report::failure_pictures;
 use fencepost::sim::Runtime;
+use fencepost_report::failure_pictures;
 use serde_json::Value;
 use std::collections::BTreeMap;
 

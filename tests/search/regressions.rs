@@ -1,11 +1,11 @@
 //! Tests that a shrunk scenario is a regression test: it fails before the fix, and passes after it.
 
 use crate::support::{CATALOGUE, CommandOutput, INDEX, TempProject, parse_scenario, run_plan};
-use fencepost::detection::{PlantedDefect, planted};
-use fencepost::report::shrunk;
 use fencepost::{Exit, Selection, StopFlag, SweepOptions, shrink, sweep};
+use fencepost_explore::detection::{PlantedDefect, planted};
 use fencepost_model::Plan;
 use fencepost_model::property_name::{EXCLUSIVE_EFFECT, NO_LOST_UPDATE};
+use fencepost_report::shrunk;
 use fencepost_sim::Runtime;
 
 fn breaks(plan: &Plan, property: &str) -> bool {

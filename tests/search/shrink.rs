@@ -3,10 +3,10 @@
 use crate::support::{CATALOGUE, INDEX, plan_of_case, run_plan};
 use fencepost::model::Span;
 use fencepost::redis::{self, RedisLock, RedisSettings};
-use fencepost::report::shrunk;
 use fencepost::{
     Exit, ReplayError, RunRequest, ScenarioIndex, Selection, Shrunk, StopFlag, SweepOptions, shrink, sweep,
 };
+use fencepost_report::shrunk;
 use fencepost_sim::Runtime;
 use std::sync::atomic::{AtomicU64, Ordering};
 

@@ -2,13 +2,13 @@
 //! correct lock without a false alarm, and be deterministic.
 
 use crate::support::{CATALOGUE, INDEX, parse_scenario, shipped};
-use fencepost::margin::{Axis, ClaimedTolerance, MarginOptions, ThresholdPattern, margin, rates};
-use fencepost::necessary::{Necessity, matrix, necessary};
-use fencepost::search::{
+use fencepost::{StandingKind, StopFlag, ViolationSignature, shrink_found};
+use fencepost_explore::margin::{Axis, ClaimedTolerance, MarginOptions, ThresholdPattern, margin, rates};
+use fencepost_explore::necessary::{Necessity, matrix, necessary};
+use fencepost_explore::search::{
     Deviation, FoundViolation, NamedPlace, NamedPlaces, PlaceScope, RandomStrategy, SearchEnd, SearchOptions,
     SearchProgress, SearchState, SearchTarget, Strategy, SystematicOptions, SystematicStrategy, search,
 };
-use fencepost::{StandingKind, StopFlag, ViolationSignature, shrink_found};
 use fencepost_model::{
     ClientEvent, EventKind, Fault, Placement, PlannedFault, Point, PointKind, Span, Target, WorldEvent,
     property_name,

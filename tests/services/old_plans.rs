@@ -71,7 +71,8 @@ fn a_service_on_tokio_replays_as_it_did() {
     let trial = Trial::of(service, &format!("length = '4s'\n{}", faults.concat()));
     let digest = |format| {
         (0..8).fold(0, |all, seed| {
-            let plan = fencepost::model::Plan { format, ..trial.scenario.plan("mine", seed) };
+            let rules = fencepost::model::SimulationRules::of_format(format);
+            let plan = fencepost::model::Plan { rules, ..trial.scenario.plan("mine", seed) };
             all ^ fencepost_sweep::run_guarded(&trial.catalogue, &plan, Runtime::best(), false)
                 .unwrap()
                 .digest

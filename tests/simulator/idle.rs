@@ -94,8 +94,8 @@ fn a_resting_failure_detector_fails_over_exactly_if_its_server_dies() {
                  workload = {{ hold = '25m', patience = '1h', per-owner = 1, skip-idle = true }}\n{fault}"
             );
             let plan = parse_scenario("idle", &text).plan(lock, 0);
-            let [busy, resting] =
-                [4, plan.format].map(|format| run_plan(&fencepost_model::Plan { format, ..plan.clone() }));
+            let [busy, resting] = [fencepost_model::SimulationRules::of_format(4), plan.rules]
+                .map(|rules| run_plan(&fencepost_model::Plan { rules, ..plan.clone() }));
             for run in [&busy, &resting] {
                 assert_eq!(run.judgement.seen.iter().any(|it| it == "failover"), !fault.is_empty(), "{text}");
             }

@@ -7,7 +7,7 @@ use crate::support::{Run, ScriptedRun};
 /// Runs a script with today's rules, and with those of a stored plan of format 3.
 fn new_and_old(script: impl Fn() -> ScriptedRun) -> [Run; 2] {
     let mut old = script().plan();
-    old.format = 3;
+    old.rules = fencepost_model::SimulationRules::of_format(3);
     [script().run(), script().run_plan(&old)]
 }
 

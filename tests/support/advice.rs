@@ -1,13 +1,13 @@
 //! Advice files for tests.
 
 use super::CATALOGUE;
-use fencepost::advise::{
-    AdviceResult, AdviseOptions, HazardResult, HeadroomLoss, MeasuredTolerance, PlaceSample, headroom_losses,
-};
-use fencepost::scenario::{Advice, parse_advice};
-use fencepost::{StopFlag, report};
+use fencepost::StopFlag;
+use fencepost_job::advise::{AdviceResult, AdviseOptions, HazardResult, MeasuredTolerance, PlaceSample};
 use fencepost_job::advise::{advise, advise_about};
+use fencepost_job::guard::{HeadroomLoss, headroom_losses};
 use fencepost_model::Hazard;
+use fencepost_report as report;
+use fencepost_scenario::{Advice, parse_advice};
 use fencepost_sim::Runtime;
 
 /// The environment of an ordinary deployment.

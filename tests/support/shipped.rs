@@ -1,8 +1,8 @@
 //! The built-in scenarios, and their cases.
 
-use fencepost::check::Rules;
 use fencepost::{Catalogue, ScenarioIndex};
 use fencepost_catalogue::catalogue;
+use fencepost_check::Rules;
 use fencepost_model::Plan;
 use fencepost_scenario::{Scenario, parse};
 use fencepost_sim::{RunBuffers, RunOptions, RunResult, Topology, run, run_on};

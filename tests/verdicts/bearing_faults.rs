@@ -87,7 +87,8 @@ fn a_run_outlasts_the_last_job_that_was_claimed() {
                 workload = { use = 'claim-first', hold = '30s' }";
     let scenario = parse_scenario("long-job", text);
     let finishes_work = |format| {
-        let run = run_plan(&Plan { format, ..scenario.plan("it", 0) });
+        let rules = fencepost_model::SimulationRules::of_format(format);
+        let run = run_plan(&Plan { rules, ..scenario.plan("it", 0) });
         run.ended_at.since(Instant::START) > Span::from_secs(30)
     };
     assert_eq!([5, 6].map(finishes_work), [false, true], "older plans keep their length");

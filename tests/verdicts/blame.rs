@@ -1,7 +1,7 @@
 //! Tests that a violation is blamed on what caused it: a planted bug on the lock, a fault on the fault.
 
 use crate::support::{CATALOGUE, INDEX, TempProject, parse_scenario, run_plan};
-use fencepost::detection::planted;
+use fencepost_explore::detection::planted;
 use fencepost_model::{Standing, property_name};
 use fencepost_scenario::Scenario;
 

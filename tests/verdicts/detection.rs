@@ -203,7 +203,7 @@ fn check_shipped_scenarios(family: &str) {
             let (name, found) = (format!("{}/{}", scenario.id, variant.name), sweep(scenario, variant));
             for (property, standings) in &found {
                 let is_allowed = scenario.expect.may_violate(&variant.name, property)
-                    || scenario.expect.unasked().contains(property);
+                    || scenario.expect.unasked_of(variant).contains(property);
                 assert!(is_allowed, "{name} breaks {property}: {standings:?}");
                 let inside = standings.contains_key("inside the claims") && !variant.is_planted();
                 assert!(!inside, "{name} breaks {property} inside its claims");

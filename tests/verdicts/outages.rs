@@ -120,11 +120,10 @@ fn a_network_that_is_slower_than_the_time_out_is_the_cause() {
 
 #[test]
 #[ignore = "needs the gate"]
-fn an_outage_is_shown_for_every_file_and_fails_those_of_format_3() {
+fn an_outage_is_shown_for_every_file_and_fails_those_that_do_not_state_an_older_format() {
     let project = TempProject::new();
-    for (format, exit) in [(1, 0), (2, 0), (3, 1)] {
-        project
-            .write("s.toml", format!("format = {format}\n{}", file("redlock", PATIENT, &silent("node-3"))));
+    for (format, exit) in [("format = 1", 0), ("format = 2", 0), ("format = 3", 1), ("", 1)] {
+        project.write("s.toml", format!("{format}\n{}", file("redlock", PATIENT, &silent("node-3"))));
         project.run("run s.toml").expect(exit, &["outages in 2 of 2 runs", "`node-timeout`"]);
     }
     assert!(!project.run("run s.toml --grid --ask").expect(0, &["progress 2", "outage"]).contains("no harm"));

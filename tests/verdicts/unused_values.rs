@@ -4,7 +4,8 @@
 use crate::support::advice::{Advised, THOROUGH};
 use crate::support::{TempProject, parse_scenario, run_plan};
 use fencepost::StopFlag;
-use fencepost::advise::{AdviseOptions, HeadroomLossReason, PlaceSample};
+use fencepost_job::advise::{AdviseOptions, PlaceSample};
+use fencepost_job::guard::HeadroomLossReason;
 use fencepost_model::property_name::EXCLUSIVE_BELIEF;
 use fencepost_model::{Evidence, Hazard, Span};
 

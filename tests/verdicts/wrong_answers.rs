@@ -2,11 +2,12 @@
 
 use crate::support::advice::{Advised, THOROUGH};
 use crate::support::{CATALOGUE, ROOT, parse_scenario, run_plan};
-use fencepost::advise::{AdviseOptions, Agreement, PlaceSample};
-use fencepost::remedies::remedies;
-use fencepost::{StopFlag, report};
+use fencepost::StopFlag;
+use fencepost_job::advise::{AdviseOptions, Agreement, PlaceSample};
+use fencepost_job::remedies::remedies;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
+use fencepost_report as report;
 
 /// A leader that keeps working after failing to renew loses an update, even if the outage ends before the
 /// work does.

@@ -21,8 +21,6 @@
 //! a short one.
 
 mod assumptions;
-#[doc(hidden)]
-pub mod compat;
 pub mod export;
 mod findings;
 #[cfg(test)]

@@ -76,7 +76,7 @@ fn configured_lease(plan: &Plan) -> Span {
 /// An eighth of the time in which a dead holder loses the lock; zero unless the plan skips idle time.
 fn longest_idle(descriptor: &Descriptor, plan: &Plan) -> Span {
     let bounds = (descriptor.bounds)(&plan.variant.settings);
-    let lease = if plan.format > 4 { configured_lease(plan) } else { Span::ZERO };
+    let lease = if plan.rules.skips_futile_ticks { configured_lease(plan) } else { Span::ZERO };
     let takeover = bounds.map_or(plan.progress_bound.max(lease), |bounds| bounds.dead_holder);
     if plan.workload.skips_idle { Span(takeover.0 / 8) } else { Span::ZERO }
 }
@@ -307,7 +307,7 @@ mod tests {
     use fencepost_model::Assumption::{self, BoundedDelay, BoundedPause, NoLossOrDuplicate, OwnerRecords};
     use fencepost_model::{
         Bound, Budget, CaseId, Commit, DiskPlan, Distribution, DrawKey, Fault, GENERATOR, Gate, NetworkPlan,
-        PLAN_FORMAT, Placement, PlannedFault, Quantity, Settings, Target, VariantPlan, WorkloadPlan,
+        Placement, PlannedFault, Quantity, Settings, SimulationRules, Target, VariantPlan, WorkloadPlan,
     };
 
     fn descriptor(bounds: fn(&Settings) -> Option<Bounds>) -> Descriptor {
@@ -327,7 +327,7 @@ mod tests {
     fn plan() -> Plan {
         let fault = Fault::Restart { who: Target::Holder };
         Plan {
-            format: PLAN_FORMAT,
+            rules: SimulationRules::CURRENT,
             generator: GENERATOR,
             case: CaseId { scenario: "s".into(), variant: "v".into(), seed: 1 },
             key: DrawKey(1, 2),

@@ -7,7 +7,6 @@
 
 mod axis;
 mod causes;
-mod compat;
 pub mod detection;
 pub mod grid;
 mod lock_comparison;

@@ -5,7 +5,7 @@ use fencepost_model::shell::quoted;
 use fencepost_model::{GENERATOR, PLAN_FORMAT, Plan, format_number};
 use fencepost_scenario::{Scenario, parse};
 use fencepost_sim::Runtime;
-use fencepost_sweep::selection::{compat, external_locks, read, source_of, variant_index};
+use fencepost_sweep::selection::{external_locks, read, source_of, variant_index};
 use fencepost_sweep::{
     Catalogue, Refused, ReplayError, Replayed, ScenarioIndex, ScenarioSource, TextFile, run_guarded,
     status_of, store,
@@ -128,7 +128,6 @@ fn stored_case(catalogue: &Catalogue, folder: &Path) -> Result<(Plan, Option<Sce
     let text = std::fs::read_to_string(folder.join(store::SCENARIO_FILE)).unwrap_or_default();
     let vocabulary = catalogue.vocabulary();
     let scenario = parse(&head.scenario, &head.path, &text, &vocabulary).ok();
-    let scenario = scenario.map(|scenario| compat::excuse_newer_properties(catalogue, scenario));
     let scenario =
         scenario.map(|scenario| external_locks::add_external_locks(catalogue, scenario, &vocabulary));
     let variant = std::slice::from_ref(&plan.case.variant);
@@ -152,8 +151,8 @@ fn stored_plan(catalogue: &Catalogue, path: &str) -> Result<Plan, Refused> {
     let mut plan: Plan = serde_json::from_str(&text).map_err(|error| {
         Refused::bad(format!("`{path}` holds no plan: {error}"), "`fencepost replay CASE --plan` prints one")
     })?;
-    if plan.format == 0 || plan.generator != GENERATOR {
-        let message = format!("`{path}` has format {} and generator {}", plan.format, plan.generator);
+    if plan.rules.format() == 0 || plan.generator != GENERATOR {
+        let message = format!("`{path}` has format {} and generator {}", plan.rules.format(), plan.generator);
         return Err(Refused::bad(
             message,
             format!("this build reads formats 1 to {PLAN_FORMAT} and generator {GENERATOR}"),

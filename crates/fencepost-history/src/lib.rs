@@ -23,7 +23,6 @@
 //!
 //! This crate opens no files (it is given bytes) and reads no clock.
 
-mod compat;
 mod event;
 pub mod judge;
 mod model;

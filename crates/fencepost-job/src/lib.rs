@@ -17,7 +17,6 @@
 
 mod answer;
 mod changes;
-mod compat;
 pub mod file;
 mod fix;
 pub mod guard;

@@ -136,57 +136,6 @@ pub trait ObservedEnv: Env {
         request: ResourceRequest,
         deadline: Mono,
     ) -> impl Future<Output = Reply<ResourceReply>>;
-
-    #[doc(hidden)]
-    #[deprecated = "use `tag_operation`"]
-    fn operate(&self, owner: OwnerId, attempt: u32) -> OpTag {
-        self.tag_operation(owner, attempt)
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `run_tagged`"]
-    fn under<F: Future>(
-        &self,
-        tag: OpTag,
-        tenure: Option<TenureId>,
-        work: F,
-    ) -> impl Future<Output = F::Output> {
-        self.run_tagged(tag, tenure, work)
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `run_cancellable`"]
-    fn under_until_cancelled<F: Future + Unpin>(
-        &self,
-        tag: OpTag,
-        work: F,
-    ) -> impl Future<Output = Option<F::Output>> {
-        self.run_cancellable(tag, work)
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `report_loss`"]
-    fn told_of_loss(&self, tenure: TenureId) {
-        self.report_loss(tenure);
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `report_renewal`"]
-    fn told_of_renewal(&self, tenure: TenureId, deadline: Option<Mono>) {
-        self.report_renewal(tenure, deadline);
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `report_held_back`"]
-    fn held_back(&self, tag: OpTag) {
-        self.report_held_back(tag);
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `report_abandoned`"]
-    fn abandoned(&self, tenure: TenureId) {
-        self.report_abandoned(tenure);
-    }
 }
 
 /// A kind of random duration that the plan specifies for an owner.

@@ -44,7 +44,6 @@
 
 mod channel;
 mod combinators;
-mod compat;
 mod env;
 mod guard;
 mod lease;

@@ -26,8 +26,6 @@ mod access;
 mod caller;
 mod claim;
 mod commit;
-#[doc(hidden)]
-pub mod compat;
 mod descriptor;
 mod digest;
 mod distribution;
@@ -40,10 +38,13 @@ pub mod format_number;
 mod hazard;
 mod id;
 mod lock_kind;
+#[doc(hidden)]
+pub mod lock_name;
 mod log_change;
 mod mode;
 #[doc(hidden)]
 pub mod number_text;
+mod old_plans;
 #[doc(hidden)]
 pub mod partition;
 mod plan;
@@ -91,6 +92,7 @@ pub use id::{FaultId, LockId, MachineId, NodeId, OpTag, OwnerId, ProcessId, Slot
 pub use lock_kind::LockKind;
 pub use log_change::LogChange;
 pub use mode::{Gate, Mode};
+pub use old_plans::SimulationRules;
 pub use plan::{
     Budget, CaseId, ClientPlan, DiskPlan, Link, MachineDisk, MachinePlan, NetworkPlan, PLAN_FORMAT, Plan,
     VariantPlan, WorkloadPlan,

@@ -2,17 +2,13 @@
 //! Plans are data: they are printed, stored, edited and run again.
 
 use crate::{
-    Cause, Commit, Distribution, DrawKey, Fault, Gate, PlannedFault, Settings, Span, Target, TcpSchedule,
-    UseCase,
+    Cause, Commit, Distribution, DrawKey, Fault, Gate, PlannedFault, Settings, SimulationRules, Span, Target,
+    TcpSchedule, UseCase,
 };
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// The version of the serialised form of [`Plan`]. Format 1 has no groups of targets, shapes or `flap`, and only a
-/// new client asks for the lock after its faults. Up to format 2, disks and TCP are kinder to programs, and no fault
-/// waits for an election. Up to format 3, TCP does not retransmit as Linux does. Up to format 4, idle periods
-/// postpone fewer timers. Up to format 5, no link or disk has its own speed, no drift is opposed, and the first work is
-/// like any other.
+/// The version of the serialised form of [`Plan`]. [`SimulationRules`] says how older plans run.
 pub const PLAN_FORMAT: u32 = 6;
 
 /// The name of a run: `scenario/variant@seed`.
@@ -34,8 +30,8 @@ impl fmt::Display for CaseId {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub struct Plan {
-    /// The value of [`PLAN_FORMAT`] when the plan was made.
-    pub format: u32,
+    #[serde(rename = "format")]
+    pub rules: SimulationRules,
     /// The value of [`GENERATOR`](crate::GENERATOR) when the plan was made.
     pub generator: u32,
     pub case: CaseId,
@@ -268,27 +264,9 @@ impl Default for Budget {
 }
 
 impl Plan {
-    /// Whether file calls take time, a power cut may undo any unsynced change, and TCP splits and joins messages.
-    pub const fn has_harsh_io(&self) -> bool {
-        self.format > 2
-    }
-
-    /// Whether TCP retransmits as Linux does: on its schedule, with one timer for each direction of a connection,
-    /// and only for a while after the socket was closed.
-    #[doc(hidden)]
-    pub const fn has_linux_tcp(&self) -> bool {
-        self.format > 3
-    }
-
-    /// Whether the models follow their libraries in the details that format 4 has corrected.
-    #[doc(hidden)]
-    pub const fn has_models_of_format_4(&self) -> bool {
-        self.format > 3
-    }
-
     #[doc(hidden)]
     pub const fn tcp_schedule(&self) -> TcpSchedule {
-        TcpSchedule { first: self.network.retransmit, is_like_linux: self.has_linux_tcp() }
+        TcpSchedule { first: self.network.retransmit, is_like_linux: self.rules.linux_tcp }
     }
 
     /// The times from the first sending of a message to each of its retransmissions. The sequence has no end: it

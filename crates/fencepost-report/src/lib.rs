@@ -9,7 +9,6 @@ mod assumption_cure;
 mod assumption_text;
 pub mod ci;
 mod comparison;
-mod compat;
 pub mod detection;
 pub mod formatting;
 pub mod grid;

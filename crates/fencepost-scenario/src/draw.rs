@@ -79,7 +79,7 @@ impl Scenario {
         let limits =
             self.within_claims.then(|| (Limits::of(variant, &variant.settings, &workload), workload.clone()));
         let plan = Plan {
-            format: self.plan_format(),
+            rules: self.simulation_rules(),
             generator: GENERATOR,
             case: CaseId { scenario: self.id.clone(), variant: variant.name.clone(), seed: 0 },
             key: self.key(0),

@@ -5,11 +5,8 @@ use crate::read;
 use crate::section::{Section, Word, in_file_order, table_of};
 use crate::variants::Variants;
 use crate::{Diagnostics, SOMETIMES_EVENTS, Variant, Vocabulary, words};
-use fencepost_model::compat::NEWER_PROPERTIES;
-use fencepost_model::property_name::{
-    EXCLUSIVE_EFFECT, KEEPS_SERVING, ON_REQUEST, SEEN_BY_CALLERS, WELL_BEHAVED,
-};
-use fencepost_model::{Gate, Span};
+use fencepost_model::Span;
+use fencepost_model::property_name::{ON_REQUEST, SEEN_BY_CALLERS, WELL_BEHAVED};
 use std::collections::BTreeMap;
 
 /// The expected verdicts of a scenario. A violation that neither `broken` nor `may_break` lists is
@@ -31,10 +28,6 @@ pub struct Expectations {
     lines: BTreeMap<(String, String), usize>,
     /// The line of `[expect]`, or 1 if the file has none.
     line: usize,
-    /// Whether the file was written before the properties in `NEWER_PROPERTIES` existed.
-    pub(crate) is_old: bool,
-    /// Whether the file was written before `keeps-serving` existed.
-    pub(crate) predates_outages: bool,
 }
 
 impl Expectations {
@@ -51,39 +44,12 @@ impl Expectations {
         self.allows_known_bugs && variant.has_known_bug()
     }
 
-    /// The properties that are newer than the file, or that it has to name and does not. Their violations are
-    /// shown, but do not fail it.
-    pub fn unasked(&self) -> &'static [&'static str] {
-        const ALL: [&str; 6] = {
-            let ([a, b, c, d], [on_request]) = (NEWER_PROPERTIES, ON_REQUEST);
-            [a, b, c, d, KEEPS_SERVING, on_request]
-        };
-        let is_requested = ON_REQUEST.iter().any(|property| self.names(property));
-        let known = match self.is_old && !is_requested {
-            true => 0,
-            false => NEWER_PROPERTIES.len() + usize::from(!self.predates_outages),
-        };
-        &ALL[known..ALL.len() - usize::from(is_requested)]
-    }
-
-    /// Like [`unasked`](Expectations::unasked), with the properties that a file has to name for a real system.
+    /// The properties that the file has to name for this variant, and does not. Their violations are shown, but do
+    /// not fail it.
     pub fn unasked_of(&self, variant: &Variant) -> Vec<&'static str> {
-        let is_unasked =
-            |it: &&&str| variant.kind.is_real() && !self.names(it) && !self.unasked().contains(it);
-        self.unasked().iter().chain(SEEN_BY_CALLERS.iter().filter(is_unasked)).copied().collect()
-    }
-
-    /// Moves `exclusive-effect` from `broken` to `may_break` where every gate checks versions. Older releases
-    /// counted a harmless late write as a violation there, and files that expect it keep passing.
-    fn allow_harmless_late_writes(&mut self, variants: &[Variant]) {
-        let checks =
-            |it: &&Variant| it.gate.checks_versions() && it.provider.is_none_or(Gate::checks_versions);
-        for variant in variants.iter().filter(checks) {
-            let Some(broken) = self.broken.get_mut(&variant.name) else { continue };
-            if let Some(index) = broken.iter().position(|property| *property == EXCLUSIVE_EFFECT) {
-                self.may_break.entry(variant.name.clone()).or_default().push(broken.remove(index));
-            }
-        }
+        let of_real_system = SEEN_BY_CALLERS.iter().copied().filter(|_| variant.kind.is_real());
+        let on_request = ON_REQUEST.into_iter().chain(of_real_system.filter(|it| !ON_REQUEST.contains(it)));
+        on_request.filter(|property| !self.names(property)).collect()
     }
 
     /// Whether any list in `[expect]` has this word.
@@ -139,7 +105,6 @@ pub(crate) fn expect(
     reader.expect.sometimes = reader.sometimes(&section);
     reader.expect.broken = reader.by_variant(&section, "broken");
     reader.expect.may_break = reader.by_variant(&section, "may-break");
-    reader.expect.allow_harmless_late_writes(&variants.valid);
     reader.expect
 }
 

@@ -3,7 +3,7 @@
 use crate::section::Section;
 use crate::words;
 use crate::{Diagnostics, Scenario, Variant, Vocabulary, keys, toml_text, variants};
-use fencepost_model::compat::LOCKS;
+use fencepost_model::lock_name;
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{Gate, Settings};
 
@@ -61,7 +61,7 @@ impl Scenario {
         preset: Option<Variant>,
         vocabulary: &Vocabulary,
     ) -> Result<Scenario, Diagnostics> {
-        let current = |like: &String| self.variant(like).map_or(LOCKS.current(like), |_| like).to_owned();
+        let current = |like: &String| self.variant(like).map_or(lock_name::stored(like), |_| like).to_owned();
         let external = &ExternalLock { like: external.like.as_ref().map(current), ..external.clone() };
         let like = match &external.like {
             None => None,

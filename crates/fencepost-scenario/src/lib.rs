@@ -29,7 +29,6 @@ mod adjust;
 mod advice;
 mod chosen_preset;
 mod clients;
-mod compat;
 mod cure;
 mod diagnostic;
 mod distribution;
@@ -51,6 +50,7 @@ mod job;
 pub mod keys;
 mod limits;
 mod named_lock;
+mod old_files;
 mod operations;
 mod parse;
 mod pause_list;
@@ -113,9 +113,6 @@ use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
 pub const SCENARIO_FORMAT: u32 = 8;
-/// The oldest format of a scenario file that requires every property.
-#[doc(hidden)]
-pub const STRICT_FORMAT: u32 = 3;
 /// The newest value of the key `format` in an advice file.
 pub const ADVICE_FORMAT: u32 = 4;
 
@@ -168,6 +165,6 @@ impl Vocabulary {
         let find = |name: &str| self.systems.iter().find(|system| system.name == name);
         let of_file = name.strip_prefix("systems/").filter(|file| !file.contains('/'));
         let real = of_file.and_then(Descriptor::name_of_system_file);
-        find(name).or_else(|| find(real.as_deref().unwrap_or(fencepost_model::compat::LOCKS.current(name))))
+        find(name).or_else(|| find(real.as_deref().unwrap_or(fencepost_model::lock_name::stored(name))))
     }
 }

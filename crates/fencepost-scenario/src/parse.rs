@@ -3,6 +3,7 @@
 use crate::clients::Clients;
 use crate::document::{Document, RunKeyLines};
 use crate::draft::Draft;
+use crate::old_files;
 use crate::scenario::digest_of;
 use crate::section::Section;
 use crate::target::Targets;
@@ -21,7 +22,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let mut errors = Diagnostics::none(path, text);
     let found = &mut errors;
     let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
-    let format = top.count("format", found).unwrap_or(1);
+    let stated_format = top.count("format", found);
+    let format = stated_format.unwrap_or(1);
     world::refuse_follows(&top, found);
     let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
@@ -40,7 +42,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let own_times = faults::of_variants(&top, &variants.valid, of_file, &targets, workload.datagrams, found);
     let section = top.section("expect", found);
     let kinds = faults::kinds(&top);
-    let expect = expect::expect(section, vocabulary, &variants, &kinds, header.within.is_some(), found);
+    let mut expect = expect::expect(section, vocabulary, &variants, &kinds, header.within.is_some(), found);
+    old_files::convert_expectations(&mut expect, stated_format, &variants.valid);
     if let Some(within) = &header.within {
         fixed_values::check(&top, within, &variants.valid, &network, &workload, found);
     }
@@ -49,7 +52,7 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     }
     let (length, progress_bound) = (header.length, header.progress_bound);
     let file = Document { table: document.get_ref(), text };
-    let are_roles_exact = crate::compat::tells_roles_apart(format, &faults, &variants.valid);
+    let are_roles_exact = old_files::tells_roles_apart(format, &faults, &variants.valid);
     let mut scenario = Scenario {
         id: id.to_owned(),
         path: path.to_owned(),

@@ -1,8 +1,8 @@
 //! Gives access to the keys of a TOML table and rejects keys that the table may not have.
 
 use crate::keys::{self, KeyType, TableSpec};
+use crate::old_files::former_key;
 use crate::{Diagnostics, synonyms, synonyms_of, words};
-use fencepost_model::compat;
 use std::ops::Range;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -78,8 +78,9 @@ impl<'a> Section<'a> {
     ) -> Section<'a> {
         let valid = kind.names();
         let is_known = |key: &str| {
-            let current = compat::KEYS.current(key);
-            valid.contains(&key) || valid.contains(&current) && !table.contains_key(current)
+            let stands_for =
+                |current: &&str| former_key(current) == Some(key) && !table.contains_key(*current);
+            valid.contains(&key) || valid.iter().any(stands_for)
         };
         for key in table.keys().filter(|key| !is_known(key.get_ref())) {
             if let Some(fault) = misplaced_fault(kind, key.get_ref()) {
@@ -116,7 +117,7 @@ impl<'a> Section<'a> {
         // Every key that the parser reads must be in the table's definition, or files that use it would be
         // rejected.
         debug_assert!(self.kind.names().contains(&key), "`{key}` is no key of {}", self.kind.name);
-        self.table.get(key).or_else(|| self.table.get(compat::KEYS.old(key)))
+        self.table.get(key).or_else(|| self.table.get(former_key(key)?))
     }
 
     /// The kind of value that a key takes. Panics if the table does not list the key.

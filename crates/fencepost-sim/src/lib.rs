@@ -17,7 +17,6 @@
 mod branches;
 mod buffers;
 mod client;
-mod compat;
 mod connection_id;
 mod described;
 mod draws;

@@ -167,7 +167,8 @@ fn schedule_beginning(state: &mut WorldState, topology: &Topology) {
     // time-out.
     // A job of several steps can be judged only when it is over, so the period also outlasts the work of that acquire.
     let has_steps = matches!(topology.roster.use_case, Some(UseCase::Transfer | UseCase::ClaimFirst));
-    let last_work = if has_steps && state.plan.format > 5 { workload.hold.max() } else { Span::ZERO };
+    let last_work =
+        if has_steps && state.plan.rules.outlasts_last_job { workload.hold.max() } else { Span::ZERO };
     let tail = topology.rules.calm_tail_length().max(workload.patience + last_work + Span::from_secs(1));
     let tail_begins = Instant::START + state.plan.length;
     state.place_faults();

@@ -85,24 +85,6 @@ pub trait SimSystem: Send + Sync {
     {
         WithProjection { system: self, make }
     }
-
-    #[doc(hidden)]
-    #[deprecated = "use `with_descriptor`"]
-    fn described(self, change: fn(Descriptor) -> Descriptor) -> WithDescriptor<Self>
-    where
-        Self: Sized,
-    {
-        self.with_descriptor(change)
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `with_projection`"]
-    fn projected(self, make: fn(&Plan, &Roster) -> Box<dyn Projection>) -> WithProjection<Self>
-    where
-        Self: Sized,
-    {
-        self.with_projection(make)
-    }
 }
 
 /// The client process in which a lock's code runs.

@@ -2,7 +2,7 @@
 
 use crate::{PlanMonitor, Refused};
 use fencepost_lock::Workload;
-use fencepost_model::{Descriptor, Preset, WorkloadSpec, compat, property_name};
+use fencepost_model::{Descriptor, Preset, WorkloadSpec, lock_name, property_name};
 use fencepost_scenario::{Cure, LockList, Scenario, Vocabulary};
 use fencepost_sim::{SimEnv, SimSystem};
 use std::collections::BTreeSet;
@@ -137,7 +137,7 @@ impl Catalogue {
         if let Some((_, system)) = self.system_files.iter().find(|(path, _)| path == name) {
             return system;
         }
-        if self.systems.iter().any(|entry| entry.name == name) { name } else { compat::LOCKS.current(name) }
+        if self.systems.iter().any(|entry| entry.name == name) { name } else { lock_name::stored(name) }
     }
 
     pub fn external_locks(&self) -> impl Iterator<Item = &'static str> + '_ {

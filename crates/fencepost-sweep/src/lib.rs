@@ -6,7 +6,6 @@
 //! This crate prints nothing and reads no clock.
 
 mod catalogue;
-mod compat;
 mod crowds;
 mod exit;
 mod guarded_run;

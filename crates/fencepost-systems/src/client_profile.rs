@@ -13,7 +13,7 @@ pub(crate) fn read(file: &SystemFile) -> Result<ClientProfile, FileMistake> {
         offers: find_all(&file.offers, &known, Offer::word, "offer")?,
         poll: file.poll.as_ref().map_or(Ok(USUAL_POLL), time)?,
         lock_delay: file.lock_delay.as_ref().map_or(Ok(LeaseTime::default()), time)?,
-        is_strict: file.format >= 3,
+        is_strict: file.is_strict,
     };
     match file
         .offers

@@ -25,9 +25,9 @@ pub(crate) type Text = Spanned<String>;
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct SystemFile {
-    /// The value of the key `format`, which the reader of the file sets; 0 if there is none.
+    /// Whether the client promises exact waits and loss notices, as it does from format 3 on. The file's reader sets it.
     #[serde(skip)]
-    pub format: u64,
+    pub is_strict: bool,
     pub(crate) about: Option<String>,
     #[serde(default)]
     pub(crate) tokens: bool,

@@ -143,7 +143,7 @@ impl Programs {
         for (index, entry) in (0..).zip(&roster.processes).filter(|(_, it)| it.role != ProcessRole::Resource)
         {
             let machine = cluster.add_machine(&entry.name)?;
-            if !plan.has_harsh_io() {
+            if !plan.rules.harsh_io {
                 cluster.keep_names_and_lengths(machine);
             } else if system.file.dirsync {
                 cluster.keep_names(machine);
@@ -200,7 +200,7 @@ impl Programs {
             leader_text,
             is_preparing,
             usual_round_trip,
-            tcp_schedule: TcpSchedule { is_like_linux: plan.has_linux_tcp(), ..TcpSchedule::default() },
+            tcp_schedule: TcpSchedule { is_like_linux: plan.rules.linux_tcp, ..TcpSchedule::default() },
             streams: Streams::default(),
             commands: Commands::default(),
         };

@@ -105,7 +105,7 @@ impl Run {
             lease: settings.span(TTL),
             owners: plan.clients.iter().map(|it| it.owners.len() as u32).fold(1, u32::max),
             keeps_data: settings.flag(KEEPS_DATA),
-            has_harsh_io: plan.has_harsh_io(),
+            has_harsh_io: plan.rules.harsh_io,
             calm_from: Instant::START + plan.length,
             patience: plan.progress_bound + settings.span(TTL),
             cancel_time: system.client.hand_over(settings.span(TTL), plan.data_servers().count())

@@ -63,7 +63,7 @@ pub(crate) fn warm_up(
     warm.calm.run_for(system.settle, |_| false)?;
     // The start of a client is most of a short run. Older files may expect the probe to come first.
     let (first, others) = match clients.split_first() {
-        Some((first, others)) if system.file.format >= 3 && plan.format >= 3 => (*first, others),
+        Some((first, others)) if system.file.is_strict && plan.rules.client_warms_up => (*first, others),
         _ => (probe, &clients[..]),
     };
     warm.start_client(first)?;

@@ -62,7 +62,6 @@ extern crate self as fencepost;
 
 mod cli;
 mod command;
-mod compat;
 mod config;
 mod left_out;
 mod numbered_file;
@@ -81,9 +80,9 @@ mod toml_format;
 mod trial;
 mod typed_command;
 
-// These are the modules of the other crates, each with its old names added.
-pub use compat::*;
-pub use fencepost_catalogue::catalogue;
+pub use fencepost_catalogue::{
+    catalogue, consul, etcd, paxos, quorum, raft, redis, redis_failover, redlock, stores, zookeeper,
+};
 pub use fencepost_explore::{
     ComparedLocks, LockComparison, LockDifference, Shrunk, ViolationSignature, replay, shrink, shrink_found,
 };
@@ -92,6 +91,15 @@ pub use fencepost_sweep::{
     Catalogue, Exit, PropertyResult, Refused, ReplayError, Replayed, Row, RunEvent, RunRequest,
     ScenarioIndex, Seeds, Selection, StandingKind, StopFlag, Summary, SweepOptions, sweep, sweep_and_store,
 };
+
+#[cfg(feature = "full")]
+pub use fencepost_history as history;
+pub use {fencepost_lock as lock, fencepost_model as model, fencepost_sim as sim};
+
+/// Reads scenario files.
+pub mod scenario {
+    pub use fencepost_scenario::{Diagnostics, Scenario, Variant, Vocabulary, parse};
+}
 
 pub use trial::{
     ComparisonResult, ComparisonTrial, Trial, TrialResult, VerifyResult, VerifyTrial, compare, scenario,
@@ -121,7 +129,7 @@ pub fn run_cli(catalogue: Catalogue) -> ExitCode {
             // The message repeats what was typed, and its colours cannot be told from those in an argument.
             let text = match std::env::args_os().any(|word| word.as_encoded_bytes().contains(&0x1b)) {
                 true => error.render().to_string(),
-                false => report::inert::trusting_colours(&error.render().ansi().to_string()),
+                false => fencepost_report::inert::trusting_colours(&error.render().ansi().to_string()),
             };
             if error.use_stderr() {
                 print_stderr(&text);
@@ -181,7 +189,6 @@ const fn edits_plans(command: &Command) -> bool {
             | Command::Margin(_)
             | Command::Necessary(_)
             | Command::Detection(_)
-            | Command::Teeth(_)
             | Command::Shrink(_)
             | Command::Advise(_)
             | Command::Remedies(_)

@@ -185,7 +185,7 @@ fn parse(name: &str, shown: &str, text: &str, folder: PathBuf) -> Result<RealSys
     let (text, format) = (&*toml_format::check(shown, text, SYSTEM_FORMAT)?, toml_format::number(text));
     let mut file: SystemFile =
         toml::from_str(text).map_err(|error| toml_format::mistake((shown, text), &error, "system", HELP))?;
-    file.format = format;
+    file.is_strict = format >= 3;
     RealSystem::new(name, folder, file).map_err(|FileMistake { span, message, help, .. }| {
         let mistake = Diagnostic { code: "system", span, message, label: "here".to_owned(), help };
         Refused::Diagnostics(vec![Diagnostics::one(shown, text, mistake)])

@@ -68,7 +68,7 @@ fn server(plan: &Plan, _index: usize) -> Box<dyn Server> {
 }
 
 fn shipped_lock(client: ClientContext) -> Rc<dyn AnyLock> {
-    let holder_backs_off = !client.plan.has_models_of_format_4();
+    let holder_backs_off = !client.plan.rules.exact_timers;
     lock(client, |env, nodes, settings| {
         let mut lock = PaxosLock::new(env, nodes, settings);
         lock.holder_backs_off = holder_backs_off;

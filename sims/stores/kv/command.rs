@@ -89,15 +89,6 @@ pub enum Script {
     /// Like [`Script::SetIfAbsentOrEqual`], but answers [`Answer::Nil`] if the limit on keys in `room` has
     /// been reached.
     SetIfRoom { key: Arc<str>, value: StoreValue, lives: Option<Span>, room: Arc<KeyLimit> },
-    #[doc(hidden)]
-    #[deprecated = "use `SetOrReturnTtl`"]
-    TakeOrTell { key: Arc<str>, value: StoreValue, lives: Option<Span>, counter: Option<Arc<str>> },
-    #[doc(hidden)]
-    #[deprecated = "use `IncrementHolds`"]
-    TakeOnceMore { key: Arc<str>, value: StoreValue, lives: Option<Span> },
-    #[doc(hidden)]
-    #[deprecated = "use `DecrementHolds`"]
-    GiveBack { key: Arc<str>, value: StoreValue, holds: u32, lives: Option<Span>, channel: Option<Arc<str>> },
 }
 
 /// A limit on the number of keys with certain prefixes, which [`Script::SetIfRoom`] checks before it sets a
@@ -158,10 +149,8 @@ impl Command {
         let Command::Eval(script) = self else { return None };
         match script {
             _ if !matches!(answer, Answer::Ok | Answer::Integer(_)) => None,
-            #[allow(deprecated, reason = "the old name writes too")]
             Script::SetIfAbsentOrEqual { key, .. }
             | Script::SetOrReturnTtl { key, .. }
-            | Script::TakeOrTell { key, .. }
             | Script::SetIfRoom { key, .. } => Some(key),
             _ => None,
         }
@@ -173,11 +162,7 @@ impl Command {
         let Command::Eval(script) = self else { return None };
         match (script, answer) {
             (Script::DeleteIfEqualAndPublish { channel, .. }, Answer::Integer(1)) => Some(channel),
-            #[allow(deprecated, reason = "the old name publishes too")]
-            (
-                Script::DecrementHolds { channel, .. } | Script::GiveBack { channel, .. },
-                Answer::Integer(0),
-            ) => channel.as_ref(),
+            (Script::DecrementHolds { channel, .. }, Answer::Integer(0)) => channel.as_ref(),
             _ => None,
         }
     }

@@ -87,10 +87,6 @@ impl Keyspace {
     #[inline(never)]
     fn eval(&mut self, script: &Script, now: i64) -> Answer {
         match script {
-            #[allow(deprecated, reason = "the old names still run")]
-            Script::TakeOrTell { .. } | Script::TakeOnceMore { .. } | Script::GiveBack { .. } => {
-                self.eval(&script.with_current_name(), now)
-            }
             Script::SetIfAbsentAndCount { key, value, lives, counter } => match self.get(key, now) {
                 Some(_) => self.untouched(key, Answer::Nil),
                 None => self.count_and_set(Some(counter), key, *value, *lives, now),

@@ -31,12 +31,6 @@ pub trait PubSub: KeyValue {
 
     /// Creates a separate connection. It is opened by the first request on it.
     fn subscription_connection(&self) -> Self::Subscription;
-
-    #[doc(hidden)]
-    #[deprecated = "use `subscription_connection`"]
-    fn line(&self) -> Self::Subscription {
-        self.subscription_connection()
-    }
 }
 
 /// A connection that is used by one subscription only. The subscription ends if a request on it is

@@ -101,7 +101,6 @@ impl Script {
     /// The script as a real server runs it. An answer that is a list of one number stands for
     /// `Answer::TimeToLive`.
     #[doc(hidden)]
-    #[allow(deprecated, reason = "the old names still run")]
     pub fn in_lua(&self) -> LuaCall<'_> {
         use LuaArgument::{Number, Text, Value};
         let millis = |lives: &Span| Number(lives.as_millis());
@@ -116,8 +115,7 @@ impl Script {
             Script::SetIfAbsentOrEqual { key, value, lives, counter } => {
                 (SET_OR_FIND, key, counter.as_deref(), with_ttl(value, lives))
             }
-            Script::SetOrReturnTtl { key, value, lives, counter }
-            | Script::TakeOrTell { key, value, lives, counter } => {
+            Script::SetOrReturnTtl { key, value, lives, counter } => {
                 (SET_OR_TTL, key, counter.as_deref(), with_ttl(value, lives))
             }
             Script::SetIfRoom { key, value, lives, room } => {
@@ -132,11 +130,10 @@ impl Script {
                 (DELETE_AND_PUBLISH, key, None, vec![Value(*value), Text(channel)])
             }
             Script::DeleteIfEqual { key, value } => (DELETE, key, None, vec![Value(*value)]),
-            Script::IncrementHolds { key, value, lives } | Script::TakeOnceMore { key, value, lives } => {
+            Script::IncrementHolds { key, value, lives } => {
                 (INCREMENT_HOLDS, key, None, with_ttl(value, lives))
             }
-            Script::DecrementHolds { key, value, holds, lives, channel }
-            | Script::GiveBack { key, value, holds, lives, channel } => {
+            Script::DecrementHolds { key, value, holds, lives, channel } => {
                 let fixed = [Value(*value), Number(u64::from(*holds)), millis_or_empty(lives)];
                 (DECREMENT_HOLDS, key, None, fixed.into_iter().chain(channel.as_deref().map(Text)).collect())
             }

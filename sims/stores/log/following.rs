@@ -37,7 +37,7 @@ type Waiting<M> = (ReplyTo, <M as StateMachine>::Query, Mono);
 impl<M: StateMachine> FollowerState<M> {
     pub fn new(plan: &Plan) -> FollowerState<M> {
         FollowerState {
-            shares_confirmations: !plan.has_harsh_io(),
+            shares_confirmations: !plan.rules.harsh_io,
             confirmed: BTreeMap::new(),
             waiting: BTreeMap::new(),
         }

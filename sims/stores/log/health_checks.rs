@@ -16,7 +16,7 @@ pub(super) struct HealthChecks<D> {
 
 impl<D: Copy + Ord> HealthChecks<D> {
     pub fn new(plan: &Plan) -> HealthChecks<D> {
-        HealthChecks { survive_pauses: plan.has_models_of_format_4(), all: Vec::new() }
+        HealthChecks { survive_pauses: plan.rules.exact_timers, all: Vec::new() }
     }
 
     pub fn add(&mut self, check: D, command: CommandId) {

@@ -109,7 +109,7 @@ impl<M: StateMachine> LogServer<M> {
             leading: LeaderState::new(),
             following: FollowerState::new(plan),
             health_checks: HealthChecks::new(plan),
-            own_timers: plan.has_models_of_format_4().then(Deadlines::new),
+            own_timers: plan.rules.exact_timers.then(Deadlines::new),
             expiry_timer: None,
             applied: 0,
             elected: 0,

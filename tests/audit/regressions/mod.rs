@@ -143,7 +143,8 @@ fn a_crowd_does_not_outbid_the_renewals_of_quorum() {
     );
     let losses = |format| {
         let runs = (0..10).map(|seed| {
-            let plan = fencepost_model::Plan { format, faults: Vec::new(), ..scenario.plan("it", seed) };
+            let rules = fencepost_model::SimulationRules::of_format(format);
+            let plan = fencepost_model::Plan { rules, faults: Vec::new(), ..scenario.plan("it", seed) };
             crate::support::run_plan(&plan)
         });
         runs.filter(|run| run.judgement.seen.iter().any(|event| event == "loss-notice")).count()

@@ -1,9 +1,9 @@
 //! Tests that no output passes off a part of a run as the whole.
 
 use crate::support::TempProject;
-use fencepost::report::{StoredTextRenderer, ci, json};
-use fencepost::store::{Head, StoredRequest, StoredRow};
 use fencepost::{RunEvent, RunRequest, ScenarioIndex, Selection, StopFlag, SweepOptions, sweep};
+use fencepost_report::{StoredTextRenderer, ci, json};
+use fencepost_sweep::store::{Head, StoredRequest, StoredRow};
 
 /// Both variants break in every run, as expected.
 const SCENARIO: &str = "title = 't'\nlength = '1s'\nseeds = 4\nvariant.a.lock = 'none'\nvariant.b.lock = 'none'\n\

@@ -5,8 +5,8 @@
 use crate::support::{CommandOutput, ROOT};
 use crate::try_program::jobs::{ADD, job, service, try_with, unwrapped};
 use crate::try_program::locks::LOCK;
-use fencepost::report::program::causes::Cause;
-use fencepost::report::program::facts::{Situation, Store};
+use fencepost_report::program::causes::Cause;
+use fencepost_report::program::facts::{Situation, Store};
 
 /// `charge KEY` calls the outside, and `fenced N` writes `n` only if it still has the value that was read.
 const HELPERS: &str = r#"

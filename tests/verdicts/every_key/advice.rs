@@ -3,10 +3,12 @@
 use super::{assert_none, with};
 use crate::support::CATALOGUE;
 use crate::support::advice::THOROUGH;
-use fencepost::advise::{AdviceResult, AdviseOptions, PlaceSample, advise, headroom_losses};
-use fencepost::scenario::parse_advice;
-use fencepost::{StopFlag, report};
+use fencepost::StopFlag;
+use fencepost_job::advise::{AdviceResult, AdviseOptions, PlaceSample, advise};
+use fencepost_job::guard::headroom_losses;
+use fencepost_report as report;
 use fencepost_scenario::keys::{ADVICE, JOB_KEYS, KeySpec, TableSpec};
+use fencepost_scenario::parse_advice;
 use toml::Table;
 
 /// A lock that tolerates its environment.

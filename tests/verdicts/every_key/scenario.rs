@@ -198,7 +198,7 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
             &scenario.title,
             &scenario.about,
             &scenario.cure,
-            scenario.expect.unasked(),
+            scenario.expect.unasked_of(&scenario.variants[0]),
             scenario.expect.accepted_margin
         )
     );

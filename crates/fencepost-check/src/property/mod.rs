@@ -126,21 +126,13 @@ pub trait Property {
     }
 
     /// Whether the property needs events of this source. Most events matter to few properties.
-    #[allow(deprecated, reason = "older properties override `hears`")]
-    fn subscribes_to(&self, source: EventSource, roster: &Roster) -> bool {
-        self.hears(crate::compat::Teller::of_source(source), roster)
+    fn subscribes_to(&self, _source: EventSource, _roster: &Roster) -> bool {
+        true
     }
 
     /// Whether a subscriber of [`EventSource::Store`] also needs the `Row` and `Answered` events of each request.
     /// They are about half of all events.
     fn reads_requests(&self) -> bool {
-        true
-    }
-
-    #[doc(hidden)]
-    #[deprecated = "use `subscribes_to`"]
-    #[allow(deprecated, reason = "it has the old signature")]
-    fn hears(&self, _teller: crate::compat::Teller, _roster: &Roster) -> bool {
         true
     }
 

@@ -10,6 +10,7 @@ mod findings;
 mod identity;
 mod menu;
 mod named_places;
+mod old_states;
 mod part;
 mod random;
 mod state;

@@ -1,9 +1,9 @@
 //! Saves the progress of a search for violations in a small file, so that the search can resume later.
 
 use super::identity::SearchIdentity;
-use super::{SearchFindings, SearchProgress, SearchTarget, Strategy};
+use super::{SearchFindings, SearchProgress, SearchTarget, Strategy, old_states};
 use fencepost_model::{Plan, Span, format_number};
-use fencepost_sweep::{Crash, StandingKind};
+use fencepost_sweep::Crash;
 use serde::{Deserialize, Serialize};
 use std::path::Path;
 use std::sync::Arc;
@@ -138,7 +138,7 @@ impl SearchState {
         let state: SearchState = serde_json::from_value(value).map_err(damaged)?;
         let asked = SearchIdentity::of(target, strategy);
         let saved = match &state.what {
-            Some(what) => SearchIdentity::migrate(what, target, &asked),
+            Some(what) => old_states::identity(what, target, &asked),
             None => Some(state.search.clone()),
         };
         let saved = saved.filter(|saved| saved.is_same_search(&asked)).ok_or(StateError::Another)?;
@@ -165,7 +165,7 @@ impl SearchState {
             let mut found = run_again(stored.plan).breaks;
             found.retain(|found| found.property == stored.property);
             // Prefer the saved standing. Another release may judge it differently, and then that one counts.
-            found.sort_by_key(|found| !is_standing(&stored.standing, &found.standing));
+            found.sort_by_key(|found| !old_states::is_standing(&stored.standing, &found.standing));
             let Some(found) = found.into_iter().next() else {
                 not_reproduced.push(stored.property);
                 continue;
@@ -186,12 +186,4 @@ impl SearchState {
             SearchProgress { unit: if is_rewound { 0 } else { self.unit }, findings, recent: (0, 0) };
         ResumedSearch { progress, is_rewound, not_reproduced }
     }
-}
-
-/// Formats 1 and 2 write `Outside([BoundedPause])` for `{"outside":["bounded-pause"]}`, so only letters count.
-fn is_standing(saved: &serde_json::Value, standing: &StandingKind) -> bool {
-    let letters = |value: &serde_json::Value| -> String {
-        value.to_string().to_lowercase().chars().filter(char::is_ascii_alphabetic).collect()
-    };
-    letters(saved) == letters(&serde_json::json!(standing))
 }

@@ -165,7 +165,7 @@ impl<'a> Runner<'a> {
 
     pub fn world(&self, mut plan: Plan, cast: Cast) -> World {
         // With the search's random values, a file with one seed would look like an old regression.
-        plan.format = self.stage.written.format;
+        plan.rules = self.stage.written.rules;
         plan.workload.skips_idle = !self.target.variant.kind.is_real();
         World::new(plan, cast)
     }

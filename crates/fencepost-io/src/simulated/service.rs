@@ -96,7 +96,7 @@ impl RealRun for Run {
             true => Program::Server(Box::new(move || server(cluster.clone(), index))),
             false => Program::Client(Box::new(move || lock(cluster.clone())), self.jobs[index].clone()),
         };
-        Box::new(Host::new(program, self.network.clone(), self.plan.has_harsh_io()))
+        Box::new(Host::new(program, self.network.clone(), self.plan.rules.harsh_io))
     }
 
     fn lock(&self, ClientContext { env, .. }: ClientContext) -> Rc<dyn AnyLock> {

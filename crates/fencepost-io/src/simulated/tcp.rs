@@ -47,7 +47,7 @@ impl Network {
         let all = (0..).map(ProcessId).zip(&roster.processes);
         let own = all.filter(|(_, process)| process.role != ProcessRole::Resource);
         let machines = own.map(|(id, _)| (address_of(id), id)).collect();
-        let splits = plan.has_harsh_io() && plan.key.below(SPLITS, 4) == 0;
+        let splits = plan.rules.harsh_io && plan.key.below(SPLITS, 4) == 0;
         Network { machines, splits, opening: RefCell::default(), closed: RefCell::default() }
     }
 }

@@ -7,7 +7,7 @@ use crate::margins::safety::{Safety, breaks_a_promise, fails_by_itself};
 use crate::margins::what_if::Tolerated;
 use fencepost_explore::grid::{GridLock, GridTable};
 use fencepost_model::Gate;
-use fencepost_model::compat::LOCKS;
+use fencepost_model::lock_name;
 use serde::{Deserialize, Serialize};
 
 /// The recommendation, or the reason why there is none. Numbers are indexes of rows.
@@ -43,7 +43,7 @@ pub enum Objection {
 const NOT_FOR_PRODUCTION: [&str; 5] = ["paxos", "naive-quorum", "none", "always", "never"];
 
 pub fn is_for_production(lock: &str) -> bool {
-    !NOT_FOR_PRODUCTION.contains(&LOCKS.current(lock))
+    !NOT_FOR_PRODUCTION.contains(&lock_name::stored(lock))
 }
 
 impl JobAnswer {

@@ -3,6 +3,7 @@
 pub(crate) mod choice;
 pub(crate) mod further_runs;
 pub(crate) mod headroom;
+mod old_answers;
 pub(crate) mod picks;
 
 use crate::fix::Fix;
@@ -22,7 +23,7 @@ use crate::scenarios::faults::JobScenario;
 use crate::trials::widening::{ShorterOutage, Widening};
 use choice::{Choice, Objection};
 use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
-use fencepost_model::{Gate, Span};
+use fencepost_model::Span;
 use fencepost_scenario::{Job, Variant};
 use fencepost_sweep::job::{contradictions, request_timeout};
 use fencepost_sweep::store::StoredSweep;
@@ -203,16 +204,7 @@ impl JobAnswer {
             let message = format!("the answer in `{}` does not fit its runs", stored.dir.display());
             return Err(Refused::bad(message, "run `fencepost compare` again"));
         }
-        // Up to format 7, a row's only fix was its gate.
-        let is_old = stored.head.format < 8;
-        for (row, lock) in answer.rows.iter_mut().zip(&table.locks).filter(|_| is_old) {
-            row.guarded_by = Gate::of(&lock.head.gate).and_then(Fix::of_gate);
-            row.fixes.extend(row.guarded_by.filter(|_| row.cure_of.is_some()));
-        }
-        // Format 6 has everything from which the choice follows, but not the choice.
-        if answer.choice.is_none() && answer.judged_guard().is_none() {
-            answer.choose(table);
-        }
+        old_answers::convert(&mut answer, stored.head.format, table);
         Ok(Some(answer))
     }
 

@@ -202,7 +202,7 @@ faults! {
         kind: MessageKind = required("kind", "which kind"),
         nth: Nth = optional("nth", "1", "which message of that kind"),
         client: ClientName = optional("client", "any", "the client that sends or receives it"),
-        #[serde(flatten, with = "crate::compat::json::effect")]
+        #[serde(flatten, with = "crate::old_plans::effect")]
         effect: PacketFault<Time> = optional("delay", "absent", "the additional delay"),
     }
     noun: "message", summary: "one chosen message is late, lost or duplicated",

@@ -5,7 +5,7 @@ use crate::paint::{BAD, GOOD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
 use fencepost_explore::grid::severity;
-use fencepost_model::{Assumption, Fault, Quantity, Standing, Verdict, Violation, property_name};
+use fencepost_model::{Assumption, Fault, Quantity, Standing, Verdict, Violation};
 use fencepost_sim::FaultOutcome;
 use fencepost_sweep::Replayed;
 
@@ -110,11 +110,8 @@ pub(super) fn standstill(replayed: &Replayed, violation: &Violation) -> Option<S
 fn expected(replayed: &Replayed, property: &str, violation: &Violation) -> &'static str {
     let Some(scenario) = &replayed.scenario else { return "in a plan without expectations" };
     let (expect, variant) = (&scenario.expect, scenario.variant(&replayed.plan.case.variant));
-    if variant.map_or(expect.unasked().to_vec(), |it| expect.unasked_of(it)).contains(&property) {
-        return match property_name::ON_REQUEST.contains(&property) || !expect.unasked().contains(&property) {
-            true => "allowed, because `[expect]` does not name the property",
-            false => "allowed, because the property is newer than the file",
-        };
+    if variant.is_some_and(|it| expect.unasked_of(it).contains(&property)) {
+        return "allowed, because `[expect]` does not name the property";
     }
     let allows_bug = variant.is_some_and(|it| expect.allows_bug_of(it));
     let variant = &replayed.plan.case.variant;

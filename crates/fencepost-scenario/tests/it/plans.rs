@@ -128,7 +128,10 @@ fn a_role_of_several_machines_hits_each_of_them_sometimes() {
 #[test]
 fn vectors() {
     let digest = |variant, seed| {
-        let plan = Plan { format: 1, ..plan(3, &[PAUSES, JUMP, KILLS], variant, seed) };
+        let plan = Plan {
+            rules: fencepost_model::SimulationRules::of_format(1),
+            ..plan(3, &[PAUSES, JUMP, KILLS], variant, seed)
+        };
         let mut digest = Digest::default();
         digest.write(serde_json::to_string(&plan).expect("a plan serialises").as_bytes());
         digest.value()

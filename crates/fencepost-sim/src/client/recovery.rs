@@ -26,7 +26,7 @@ pub(crate) async fn recover(owner: Owner<SimEnv>, id: OwnerId) {
 impl WorldState {
     fn lock_to_recover(&self, owner: OwnerId) -> Option<LockId> {
         // An early tail waits for the tasks of clients, so they cannot wait for it.
-        let is_due = self.plan.format > 1 && (self.in_tail || !self.has_early_tail);
+        let is_due = self.plan.rules.clients_recover && (self.in_tail || !self.has_early_tail);
         self.clients.owners[owner.index()].failed_at.filter(|_| is_due && self.faults.has_fired())
     }
 

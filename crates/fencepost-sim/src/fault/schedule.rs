@@ -215,7 +215,7 @@ impl WorldState {
 
     /// Keeps the run going for a whole calm period after something that is under way for this long.
     pub fn outlast(&mut self, time: Span) {
-        if self.plan.format > 1 {
+        if self.plan.rules.clients_recover {
             self.recovery_ends = self.recovery_ends.max(self.now + time + self.calm_tail_length);
         }
     }

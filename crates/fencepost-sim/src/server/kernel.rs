@@ -50,7 +50,7 @@ impl ServerContext<'_> {
     /// Ends the retransmissions on a connection whose keepalives have had no answer.
     #[doc(hidden)]
     pub fn time_out_connection(&mut self, connection: ConnectionId) {
-        if self.state.plan.has_linux_tcp() && self.state.network.connection(connection).is_some() {
+        if self.state.plan.rules.linux_tcp && self.state.network.connection(connection).is_some() {
             self.state.network.drop_held_answers(connection.slot());
         }
     }

@@ -58,7 +58,7 @@ impl Idle {
 impl WorldState {
     /// Whether servers skip the ticks that can change nothing, such as those of an election without a majority.
     pub fn skips_futile_ticks(&self) -> bool {
-        self.idle.is_allowed() && self.plan.format > 4
+        self.idle.is_allowed() && self.plan.rules.skips_futile_ticks
     }
 
     /// Whether the lease is so long that background retries would take most of the steps.

@@ -53,7 +53,7 @@ impl WorldState {
             }
             LogChange::Voted { .. } => &[Voted],
             LogChange::Elected { term } => {
-                let is_failover = reports.latest_term.is_some() && self.plan.format > 2;
+                let is_failover = reports.latest_term.is_some() && self.plan.rules.election_is_failover;
                 reports.servers.entry(node).or_default().led_in = Some(term);
                 reports.latest_term = reports.latest_term.max(Some(term));
                 if is_failover { &[Elected, Failover] } else { &[Elected] }

@@ -149,7 +149,7 @@ impl WorldState {
         let Packet { connection, source, target, label, sent, .. } = *message;
         self.trace(|| TraceEvent::HeldUp { source, target, label, by: "cut" });
         let id = self.network.connections[connection].id;
-        if message.is_handshake() && self.plan.has_linux_tcp() {
+        if message.is_handshake() && self.plan.rules.linux_tcp {
             let fails = (sent + TcpSchedule::CONNECT_TIMEOUT).max(self.now);
             self.queue.push(fails, ScheduledStep::GiveUpConnect(id));
         }
@@ -229,7 +229,7 @@ impl WorldState {
                     self.queue.push(self.now, ScheduledStep::Deliver(next));
                 }
                 // Power can also fail between the end of a partition and the next retransmission.
-                if self.sender_lost_power(&message) && self.plan.has_harsh_io() {
+                if self.sender_lost_power(&message) && self.plan.rules.harsh_io {
                     self.network.arrive_after_power_cut(&mut message);
                 }
                 let process = &mut self.machines[message.target];

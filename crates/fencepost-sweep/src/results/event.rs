@@ -35,7 +35,6 @@ pub struct Started {
     /// The value of [`EVENT_FORMAT`].
     pub format: u32,
     pub version: &'static str,
-    #[serde(flatten, with = "fencepost_model::compat::json::runtime")]
     pub runtime: Runtime,
     pub scenarios: u64,
     /// The number of variants in all scenarios together.

@@ -10,7 +10,7 @@
 //! 4. a property in `broken` that never broke is unexpected. If not all declared seeds were run, it
 //!    is deferred instead, which alone never changes the exit code.
 //!
-//! Rules 1 and 2 do not apply to a property that is newer than the file.
+//! Rules 1 and 2 do not apply to a property that the file has to name, and does not.
 
 use crate::{Exit, PropertyTally, RunCounts, StandingKind};
 use fencepost_model::UnusedValue;
@@ -136,7 +136,7 @@ pub(crate) struct PropertyExpectation {
     pub may: bool,
     /// The property must break in some run.
     pub must: bool,
-    /// The property is newer than the file, so no violation of it is unexpected.
+    /// The file has to name the property and does not, so no violation of it is unexpected.
     pub unasked: bool,
     pub planted: bool,
     /// The file lets a known bug of the library break a promise.

@@ -1,6 +1,5 @@
 //! Turns the user's names, globs and filters into the scenarios and variants to run.
 
-pub mod compat;
 pub mod external_locks;
 mod lock_filter;
 #[doc(hidden)]
@@ -13,7 +12,7 @@ pub mod usual_names;
 use crate::catalogue::{COMPARISON, PATTERNS};
 use crate::selection::scenario_index::{SCENARIO_FOLDER, is_in_folder, scenario_files_in};
 use crate::{Catalogue, FatalRun, Refused, ScenarioIndex, ScenarioSource};
-use fencepost_model::compat::{LOCKS, SCENARIOS};
+use fencepost_model::lock_name;
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::shell::quoted;
 use fencepost_scenario::{Scenario, Variant, Vocabulary};
@@ -107,9 +106,7 @@ impl Selection {
         let is_id = |id: &str| index.sources().iter().any(|source| source.id == id);
         let mut picks = picks(index, request)?;
         picks.sort_by_key(|pick| !is_in_folder(&pick.source.path, REGRESSIONS));
-        if let Some(glob) =
-            request.scenario.as_deref().map(|id| if is_id(id) { id } else { SCENARIOS.current(id) })
-        {
+        if let Some(glob) = request.scenario.as_deref() {
             if !is_glob(glob) && !is_id(glob) {
                 return Err(index.unknown(glob, LIST_HELP));
             }
@@ -270,10 +267,7 @@ pub fn source_of(index: &ScenarioIndex, word: &str) -> Option<ScenarioSource> {
     if word.ends_with(".toml") && path.is_file() {
         return Some(ScenarioSource::file(path));
     }
-    let found = index.sources().iter().find(|source| is_called(source, word));
-    found
-        .or_else(|| index.sources().iter().find(|source| compat::was_called(source, without_root(word))))
-        .cloned()
+    index.sources().iter().find(|source| is_called(source, word)).cloned()
 }
 
 fn matching(index: &ScenarioIndex, glob: &str) -> Vec<Pick> {
@@ -349,7 +343,6 @@ pub fn read(
         }
         false => source.parse(vocabulary)?,
     };
-    let scenario = compat::excuse_newer_properties(catalogue, scenario);
     Ok(external_locks::add_external_locks(catalogue, scenario, vocabulary))
 }
 
@@ -377,7 +370,7 @@ fn variants_of(
 /// The index of a variant in [`Scenario::variants`].
 pub fn variant_index(scenario: &Scenario, name: &str) -> Result<usize, Refused> {
     let position = |name: &str| scenario.variants.iter().position(|variant| variant.name == name);
-    position(name).or_else(|| position(LOCKS.current(name))).ok_or_else(|| {
+    position(name).or_else(|| position(lock_name::stored(name))).ok_or_else(|| {
         let names: Vec<&str> = scenario.variants.iter().map(|variant| variant.name.as_str()).collect();
         let otherwise = format!("the variants of `{}` are: {}", scenario.id, names.join(", "));
         Refused::no_such("variant", name, names, &otherwise)

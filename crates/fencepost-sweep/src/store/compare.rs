@@ -7,9 +7,10 @@
 //! but not judged, because any small change to the simulation shifts it.
 
 use super::count::{StoredProperty, StoredRow};
+use super::old_runs::{NEWER_PROPERTIES, current_id};
 use super::{MarginChange, MarginTrend, RowChanges, is_safety};
 use crate::{Harm, Partition, StandingKind};
-use fencepost_model::compat::{LOCKS, NEWER_PROPERTIES, SCENARIOS};
+use fencepost_model::lock_name;
 use fencepost_model::partition::row_digest;
 use fencepost_model::{Standing, property_name};
 
@@ -133,8 +134,8 @@ impl PropertyChange {
 fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a StoredRow> {
     let (scenario, variant) = (row.head.scenario.as_str(), row.head.variant.as_str());
     let is_renamed = |other: &&StoredRow| {
-        SCENARIOS.current(&other.head.scenario) == SCENARIOS.current(scenario)
-            && LOCKS.current(&other.head.variant) == LOCKS.current(variant)
+        current_id(&other.head.scenario) == current_id(scenario)
+            && lock_name::stored(&other.head.variant) == lock_name::stored(variant)
     };
     let with_runs = || rows.iter().filter(|other| has_runs(other));
     let same = with_runs().find(|other| other.head.scenario == scenario && other.head.variant == variant);
@@ -187,8 +188,7 @@ fn change(
 ) -> Option<PropertyChange> {
     // A property that the older sweep could not judge has not got worse.
     let name = &property.property;
-    let is_newer = NEWER_PROPERTIES.iter().chain(&property_name::ON_REQUEST).any(|newer| newer == name)
-        || name == property_name::KEEPS_SERVING;
+    let is_newer = NEWER_PROPERTIES.iter().chain(&property_name::ON_REQUEST).any(|newer| newer == name);
     let is_newly_observed = now.head.expect.unasked.contains(name)
         && before.property(name).is_none_or(|it| it.not_offered == before.runs);
     if is_newer && !before.head.properties.contains(name) || is_newly_observed {

@@ -45,7 +45,7 @@ pub struct Head {
     pub format: u32,
     pub version: String,
     /// The runtime under the simulator: `madsim` or `bare`.
-    #[serde(flatten, with = "fencepost_model::compat::json::runtime")]
+    #[serde(flatten, with = "super::old_runs::runtime")]
     pub runtime: String,
     /// The start time as in RFC 3339. It is the only wall-clock time in the folder.
     pub started: String,

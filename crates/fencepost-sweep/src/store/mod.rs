@@ -10,6 +10,7 @@ mod folder;
 mod from_row;
 mod head;
 mod merge;
+pub mod old_runs;
 mod parts;
 mod prune;
 mod read;

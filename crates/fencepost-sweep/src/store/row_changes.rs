@@ -96,7 +96,7 @@ fn setting_changes(before: &RowHead, now: &RowHead) -> Vec<SettingChange> {
 
 fn values(head: &RowHead) -> BTreeMap<String, String> {
     let mut all = Vec::from_iter(head.settings.iter().map(|(name, value)| (name, value.to_string())));
-    all.push(("lock", fencepost_model::compat::LOCKS.current(&head.lock).to_owned()));
+    all.push(("lock", fencepost_model::lock_name::stored(&head.lock).to_owned()));
     all.push(("gate", head.gate.clone()));
     all.push(("commit", head.commit.word().to_owned()));
     all.push(("provider", head.provider.map_or("absent", |it| it.word()).to_owned()));

@@ -95,7 +95,6 @@ pub(super) fn is_expected(command: &Command, value: &Value) -> bool {
     }
 }
 
-#[allow(deprecated, reason = "the old names still run")]
 fn is_expected_of_script(script: &Script, value: &Value) -> bool {
     let is_grant =
         |has_token| if has_token { matches!(value, Value::Int(1..)) } else { matches!(value, Value::Okay) };
@@ -104,17 +103,16 @@ fn is_expected_of_script(script: &Script, value: &Value) -> bool {
         Script::SetIfAbsentAndCount { .. } | Script::ReplaceIfEqual { .. } => is_grant(true) || is_nil,
         Script::SetIfRoom { .. } => is_grant(false) || is_nil,
         Script::SetIfAbsentOrEqual { counter, .. } => is_grant(counter.is_some()) || is_nil,
-        Script::SetOrReturnTtl { counter, .. } | Script::TakeOrTell { counter, .. } => {
+        Script::SetOrReturnTtl { counter, .. } => {
             is_grant(counter.is_some()) || matches!(value.as_sequence(), Some([Value::Int(_)]))
         }
         Script::DeleteIfEqual { .. }
         | Script::DeleteIfEqualAndPublish { .. }
         | Script::ExpireIfEqual { .. }
         | Script::ExpireIfEqualOrSet { .. } => matches!(value, Value::Int(0 | 1)),
-        Script::IncrementHolds { .. }
-        | Script::TakeOnceMore { .. }
-        | Script::DecrementHolds { .. }
-        | Script::GiveBack { .. } => matches!(value, Value::Int(0..)) || is_nil,
+        Script::IncrementHolds { .. } | Script::DecrementHolds { .. } => {
+            matches!(value, Value::Int(0..)) || is_nil
+        }
     }
 }
 

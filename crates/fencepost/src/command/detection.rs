@@ -52,19 +52,14 @@ pub(crate) struct DetectionArgs {
 
 /// Searches for each planted bug. Returns [`Exit::Unexpected`] if a bug is not found, or if the same lock
 /// without the bug raises a false alarm.
-pub(crate) fn detection(
-    catalogue: &Catalogue,
-    args: &DetectionArgs,
-    supervision: &Supervision,
-    print_json: fn(&str),
-) -> Outcome {
+pub(crate) fn detection(catalogue: &Catalogue, args: &DetectionArgs, supervision: &Supervision) -> Outcome {
     let (runtime, index) = (args.common.runtime()?, index(catalogue)?);
     let (stop, watch) = (supervision.stop_on_ctrl_c(), Stopwatch::start());
     let wanted = |name: &str, asked: Option<&str>| asked.is_none_or(|asked| asked == name);
     let lock = args.lock.as_deref().map(|lock| catalogue.lock_name(lock));
     let mut rows = Vec::new();
     if args.common.format == Format::Json {
-        print_json(&head(args).line());
+        print_data(&head(args).line());
     }
     for planted in planted(catalogue, &index)? {
         if stop.is_raised() || !wanted(planted.lock, lock) || !wanted(planted.defect, args.defect.as_deref())
@@ -74,7 +69,7 @@ pub(crate) fn detection(
         let row = DefectTest { catalogue, args, planted: &planted, runtime, stop: &stop }.run()?;
         match args.common.format {
             Format::Pretty => print(&row.describe()),
-            Format::Json => print_json(&row.line()),
+            Format::Json => print_data(&row.line()),
         }
         rows.push(row);
     }
@@ -88,12 +83,6 @@ pub(crate) fn detection(
         (false, true) => Exit::Unexpected,
         (false, false) => Exit::AsExpected,
     })
-}
-
-/// Prints a line of JSON with the event name that `fencepost teeth` gives it.
-pub(crate) fn print_old_event(line: &str) {
-    let line = line.replacen(r#""event":"detection""#, r#""event":"teeth""#, 1);
-    print_data(&line.replacen(r#""event":"defect""#, r#""event":"tooth""#, 1));
 }
 
 /// Builds the header of the results: fencepost's version, and the time and run limits for finding each bug.

@@ -17,9 +17,10 @@ use fencepost_explore::search::{
 };
 use fencepost_explore::{ViolationSignature, shrink_found};
 use fencepost_model::Span;
-use fencepost_model::compat::{LOCKS, SCENARIOS};
+use fencepost_model::lock_name::{PAXOS, QUORUM};
 use fencepost_report::{search as report, shrunk};
 use fencepost_sim::{INTERRUPTED, Interruption, Runtime};
+use fencepost_sweep::store::old_runs::former_id;
 use fencepost_sweep::{Catalogue, Exit, Partition, Refused, ReplayError, RunRequest, StopFlag};
 use std::fs;
 use std::num::NonZero;
@@ -281,9 +282,9 @@ impl VariantSearch<'_> {
             self.args.folder.join("explore").join(name)
         };
         let (scenario, variant) = (self.target.scenario, &self.target.variant.name);
-        let old_variant = Some(LOCKS.old(variant)).filter(|old| scenario.variant(old).is_none());
+        let old_variant = Some(QUORUM).filter(|old| variant == PAXOS && scenario.variant(old).is_none());
         let current = file(&scenario.id, variant);
-        let old = file(SCENARIOS.old(&scenario.id), old_variant.unwrap_or(variant));
+        let old = file(former_id(&scenario.id), old_variant.unwrap_or(variant));
         if !current.exists() && old.exists() { old } else { current }
     }
 

@@ -73,9 +73,6 @@ pub(crate) enum Command {
     Necessary(necessary::NecessaryArgs),
     /// Check that the searches find known bugs
     Detection(detection::DetectionArgs),
-    /// The old name of `detection`, with the old event names in its JSON
-    #[command(hide = true)]
-    Teeth(detection::DetectionArgs),
     /// Run one simulated case again and show what happened
     Replay(replay::ReplayArgs),
     /// Write the smallest scenario that still fails, as a regression test
@@ -134,10 +131,7 @@ pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Su
         Command::Advise(args) => advise::advise(catalogue, args, supervision)?,
         Command::Remedies(args) => remedies::remedies(catalogue, args, supervision)?,
         Command::Necessary(args) => necessary::necessary(catalogue, args, supervision)?,
-        Command::Detection(args) => detection::detection(catalogue, args, supervision, print_data)?,
-        Command::Teeth(args) => {
-            detection::detection(catalogue, args, supervision, detection::print_old_event)?
-        }
+        Command::Detection(args) => detection::detection(catalogue, args, supervision)?,
         Command::Replay(args) => replay::replay(catalogue, args, supervision)?,
         Command::Shrink(args) => shrink::shrink(catalogue, args, supervision)?,
         #[cfg(feature = "full")]

@@ -17,7 +17,7 @@ pub(crate) struct ReportArgs {
     #[arg(long, value_name = "RUN")]
     pub against: Option<String>,
     /// Include the results of `fencepost detection --format json` from this file
-    #[arg(long, value_name = "FILE", conflicts_with_all = ["summary", "decision"], alias = "teeth")]
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["summary", "decision"])]
     pub detection: Option<PathBuf>,
     /// File to write; `-` writes to standard output [default: `index.html` next to the run]
     #[arg(long, value_name = "FILE")]

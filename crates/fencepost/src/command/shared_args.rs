@@ -47,7 +47,7 @@ pub(crate) struct ExecutionArgs {
     #[arg(long, short, value_name = "N")]
     pub jobs: Option<NonZero<usize>>,
     /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum, alias = fencepost_model::compat::RUNTIME_FLAG)]
+    #[arg(long, value_enum)]
     pub runtime: Option<RuntimeArg>,
 }
 
@@ -57,7 +57,7 @@ pub(crate) struct Common {
     #[arg(long, value_enum, default_value_t = Format::Pretty)]
     pub format: Format,
     /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum, alias = fencepost_model::compat::RUNTIME_FLAG)]
+    #[arg(long, value_enum)]
     pub runtime: Option<RuntimeArg>,
 }
 

@@ -32,7 +32,7 @@ pub(crate) struct ShrinkArgs {
     #[arg(long, value_name = "FILE")]
     pub out: Option<PathBuf>,
     /// Runtime under the simulator [default: the best in this build]
-    #[arg(long, value_enum, alias = fencepost_model::compat::RUNTIME_FLAG)]
+    #[arg(long, value_enum)]
     pub runtime: Option<RuntimeArg>,
 }
 

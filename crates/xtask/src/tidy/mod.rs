@@ -6,7 +6,6 @@
 //! Clippy checks clocks, unordered maps and long functions. Its rules are in `clippy.toml` and `Cargo.toml`.
 
 mod circles;
-mod exports;
 mod finding;
 mod imports;
 mod manual;
@@ -41,15 +40,8 @@ pub fn run(root: &Path) -> TaskOutcome {
 }
 
 fn findings(tree: &FileTree) -> Vec<TidyFinding> {
-    let rules = [
-        size::check,
-        unfinished::check,
-        pages::check,
-        manual::check,
-        portable::check,
-        circles::check,
-        exports::check,
-    ];
+    let rules =
+        [size::check, unfinished::check, pages::check, manual::check, portable::check, circles::check];
     let mut findings: Vec<TidyFinding> = rules.iter().flat_map(|rule| rule(tree)).collect();
     findings.sort();
     findings

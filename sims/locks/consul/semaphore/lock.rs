@@ -31,7 +31,7 @@ impl Semaphore {
     pub fn boxed(client: ClientContext) -> Rc<dyn AnyLock> {
         let members = SimMembers::new(client.env.clone(), client.servers);
         let mut settings = ConsulSettings::of_plan(&client.plan);
-        if client.plan.has_models_of_format_4() {
+        if client.plan.rules.exact_timers {
             // A contender's key ends with its session. Nobody asks for it again, so it needs no lock-delay.
             settings.behavior = EndOfSession::Delete;
             settings.lock_delay = Span::ZERO;

@@ -12,7 +12,7 @@ mod words;
 
 use super::index;
 use clap::Args;
-use fencepost_model::compat;
+use fencepost_model::lock_name;
 use fencepost_report::formatting::distinct;
 use fencepost_report::width::{TEXT, wrapped};
 use fencepost_scenario::synonyms_of;
@@ -120,8 +120,7 @@ fn pages_of<'a>(pages: &'a [Page], name: &str) -> Vec<&'a Page> {
     let mut names = vec![name];
     names.extend(SYNONYMS.iter().filter(|(other, _)| *other == name).map(|(_, ours)| *ours));
     if pages.iter().all(|page| page.name != name) {
-        let renames = [compat::TERMS, compat::LOCKS, compat::SCENARIOS];
-        names.push(renames.iter().fold(name, |name, renames| renames.current(name)));
+        names.push(lock_name::stored(name));
     }
     let named = |name: &str| pages.iter().filter(|page| page.name == name).collect::<Vec<_>>();
     let found: Vec<&Page> = distinct(names).into_iter().flat_map(named).collect();

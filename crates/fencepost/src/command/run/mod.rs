@@ -144,14 +144,12 @@ impl PreparedRun {
             SweepReport::new(verbosity(&self.args)).with_titles(&self.selection).asking(self.args.ask);
         let (mut rows, mut not_repeated, mut taken) = (Vec::new(), Vec::new(), TimeTaken::default());
         let mut unused = Vec::new();
-        let mut notes = std::collections::BTreeSet::new();
         let progress = Progress::start(!self.args.quiet);
         let summary = sweep_and_store(catalogue, &self.selection, self.options, stop, store, &mut |event| {
             match event {
                 RunEvent::Progress { done, of } => progress.set_position(*done, *of),
                 RunEvent::Row(row) => {
                     taken.add(row, &self.selection);
-                    notes.extend(self.unasked_notes(row));
                     unused.extend(self.without_effect(catalogue, row));
                     rows.push((**row).clone());
                 }
@@ -177,29 +175,11 @@ impl PreparedRun {
             }
         });
         let took = progress.finish();
-        notes.iter().for_each(|note| print_stderr(note));
         print_stderr(&unused_notes(unused.iter().map(|(path, variant, it)| (&**path, &**variant, it))));
         if !self.args.quiet && !self.args.grid {
             print_stderr(&taken.describe(&self.args, self.options.threads(), &summary, took));
         }
         SweepResults { rows, not_repeated, summary }
-    }
-
-    /// A note for each property that broke, but is newer than the scenario file and so does not fail it.
-    fn unasked_notes(&self, row: &Row) -> Vec<String> {
-        let chosen = self.selection.scenarios.iter().find(|chosen| chosen.scenario.id == row.scenario);
-        let unasked = chosen.map_or(&[][..], |chosen| chosen.scenario.expect.unasked());
-        let broken = row.tally.properties.iter().filter(|it| it.broken > 0 && unasked.contains(&it.property));
-        let note = |property: &str| {
-            format!(
-                "note: `{property}` broke, but it is newer than `{}` and does not fail it\n  \
-                 help: add `format = {}` at the top of the file to require it\n",
-                row.path,
-                fencepost_scenario::STRICT_FORMAT
-            )
-        };
-        let newer = broken.filter(|it| !fencepost_model::property_name::ON_REQUEST.contains(&it.property));
-        newer.map(|it| note(it.property)).collect()
     }
 
     /// The values without an effect on this row, each with its file and variant. Shipped scenarios run many locks

@@ -1,0 +1,3 @@
+class Jobs {
+    static final Duration LEASE = Duration.ofSeconds(4);
+}

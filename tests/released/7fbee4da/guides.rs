@@ -1,0 +1,72 @@
+//! The snippets of the manual of 7fbee4da, and each Rust name that its prose mentions. Do not edit: this has to compile.
+//! The snippets that are lines of a template are in `programs.tar.gz`.
+
+use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply};
+use fencepost::model::{Preset, ServiceLevel, Span, Token};
+use fencepost::raft::{RaftLog, ReplicatedState, service};
+use fencepost::sim::{MessageLabel, ReportedState, Server, Service, SimEnv, SimSystem};
+use fencepost::stores::kv::KeyValue;
+use fencepost::{consul::system as _, etcd::system as _, paxos::system as _, raft::system as _, zookeeper::system as _};
+use fencepost::{history, redis, redis_failover::system as _, redlock::system as _};
+use fencepost_io::fs::{File, OpenOptions};
+use fencepost_io::net::{TcpListener, TcpStream};
+use fencepost_io::{instant, mono, report_leader, report_state};
+use fencepost_tokio::{AcquireError, LockGuard, LockSetup, Locks, Sentinels};
+use fencepost_tokio::{lock as _, model as _, stores as _};
+use fencepost_tokio::redis::{RedisLock, RedisSettings, WaitBy};
+use fencepost_tokio::{redis_failover::FailoverSettings, redlock::{RedlockLock, RedlockSettings}};
+use std::time::Duration;
+
+fn locks_md() -> impl SimSystem {
+    let system = redis::system(RedisLock::new).with_settings(&["fencing"]);
+    let _keyed = |keys| redis::system(RedisLock::new).keyed(keys);
+    let _projected = |make| redis::system(RedisLock::new).with_projection(make);
+    system.with_descriptor(|descriptor| {
+        let _ = |settings| (descriptor.features)(settings).service_level;
+        descriptor
+    })
+}
+
+fn verify_md() {
+    fencepost::verify("mine", locks_md()).assert_held();
+}
+
+fn limits_md<E: Env>() {
+    let _ = (E::sleep_until_retry, Preset::MAY_HIDE_HARM);
+}
+
+fn own_service_md(service: Service) -> Service {
+    let _ = MessageLabel::ACQUIRE;
+    let service = service.with_tokens().with_leader().without_extend().tolerating_corruption().tolerating_wipe();
+    service.with_invariant("one-serves", |servers: &[ReportedState<bool>]| {
+        let count = servers.iter().filter(|it| it.is_alive && *it.state).count();
+        if count > 1 { Err(format!("{count} servers serve")) } else { Ok(()) }
+    })
+}
+
+async fn tokio_md() -> Result<(), Box<dyn std::error::Error>> {
+    let url = std::env::args().nth(1).ok_or("name a server, such as redis://127.0.0.1:6379")?;
+    let settings = RedisSettings { fencing: true, renew: Some(Span::from_secs(3)), ..Default::default() };
+    let locks = LockSetup::redis(url, settings)?.spawn()?;
+
+    let guard = locks.acquire("orders", Duration::from_secs(5)).await?;
+    println!("token {:?}", guard.token());
+    tokio::select! {
+        biased;
+        why = guard.lost() => return Err(why.into()),
+        () = tokio::time::sleep(Duration::from_secs(15)) => {} // your work
+    }
+    println!("{:?}", guard.release().await);
+    Ok(())
+}
+
+fn tokio_md_in_prose(urls: [&str; 3], error: AcquireError) -> Result<bool, Box<dyn std::error::Error>> {
+    let sentinels = || Sentinels::new(urls, "mymaster")?.with_primary_login("rediss://primary");
+    LockSetup::sentinel(sentinels()?, FailoverSettings::default())?;
+    LockSetup::redlock(urls, RedlockSettings::default())?;
+    LockSetup::custom_redis(urls[0], RedisSettings::default(), RedisLock::new)?;
+    LockSetup::custom_sentinel(sentinels()?, FailoverSettings::default(), RedisLock::new)?;
+    LockSetup::custom_redlock(urls, RedlockSettings::default(), RedlockLock::new)?;
+    let _ = (Locks::wait_for_releases, LockGuard::check, WaitBy::Notice);
+    Ok(matches!(error, AcquireError::ReservedName { .. } | AcquireError::Stopped { .. } | AcquireError::Unknown { .. }))
+}

@@ -1,0 +1,36 @@
+//! Compiles the templates and examples of a release against today's library.
+
+use super::Break;
+use super::release::{Release, unpack};
+use crate::support::{CommandOutput, ROOT, TempProject, cargo_without_madsim, type_errors};
+
+/// Both templates of `new lock`, the two locks that `own-service.md` links, and both example services.
+const PROGRAMS: [&str; 5] = ["frozen-redis", "frozen-quorum", "frozen-services", "multi-paxos", "openraft"];
+
+fn unpacked(release: &Release) -> TempProject {
+    let project = TempProject::new();
+    unpack(&release.path("programs.tar.gz"), &project);
+    for program in PROGRAMS {
+        let manifest = format!("{program}/Cargo.toml");
+        project.write(&manifest, project.read(&manifest).replace("{{checkout}}", ROOT));
+    }
+    project
+}
+
+pub fn breaks_of_lock_project(release: &Release) -> Vec<Break> {
+    let errors = type_errors(&unpacked(release).path(PROGRAMS[0]));
+    errors.into_iter().map(|errors| Break::new(PROGRAMS[0], errors)).collect()
+}
+
+/// Checks each program as its owner does: with cargo, and without madsim.
+pub fn breaks_with_cargo(release: &Release) -> Vec<Break> {
+    let project = unpacked(release);
+    let check = |program: &str| {
+        // Today's versions of the dependencies are the ones that are already compiled.
+        project.write(&format!("{program}/Cargo.lock"), std::fs::read(format!("{ROOT}/Cargo.lock")).unwrap());
+        let mut cargo = cargo_without_madsim(&project.path(program), "check --all-targets");
+        let output = CommandOutput::of(&mut cargo);
+        (output.code != 0).then(|| Break::new(program, output.stderr))
+    };
+    PROGRAMS.into_iter().filter_map(check).collect()
+}
