@@ -3,9 +3,9 @@
 use super::ends::Class;
 use super::faults::{Faults, duration, origin};
 use super::latecomer::Latecomer;
+use super::recipe::Recipe;
 use super::stage::Cast;
 use super::starts::Step;
-use super::tenures::Recipe;
 use fencepost_model::{Instant, Placement, Plan, PlannedFault, Span};
 use std::sync::Arc;
 

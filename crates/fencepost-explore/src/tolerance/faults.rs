@@ -3,8 +3,7 @@
 //! Kinds and targets are those that the scenario draws, and a run has no more of them than the scenario's runs. Only the
 //! times are free, and only of faults that `at` or `every` places: one that waits for an event or a message stays there.
 
-use super::starts::hits_client;
-use super::{DRAWN_AS, Sizes};
+use super::sizes::Sizes;
 use crate::axis::{Axis, server_machines};
 use crate::search::SearchTarget;
 use fencepost_model::{Fault, FaultKind, FaultParameter, Placement, Plan, PlannedFault, Span, Split, Target};
@@ -12,6 +11,8 @@ use fencepost_scenario::PlanSeries;
 use fencepost_sweep::signed_size;
 use std::collections::BTreeMap;
 
+/// The name from which a search draws its random values, in place of the scenario's.
+pub(crate) const DRAWN_AS: &str = "search";
 /// The number of seeds whose targets are collected.
 const SEEDS: u64 = 32;
 /// The number of targets that are kept for each fault of the file and direction.
@@ -232,6 +233,14 @@ impl RangedFault {
 fn divides_servers(fault: &Fault, plan: &Plan) -> bool {
     let Fault::Partition { who, split: Split::Shaped(_), .. } = fault else { return false };
     !is_all_servers(who, plan) && !who.members().iter().any(|member| hits_client(member, plan))
+}
+
+/// Whether the target consists of clients alone.
+pub(super) fn hits_client(target: &Target, plan: &Plan) -> bool {
+    target.members().iter().all(|member| match member {
+        Target::Named(name) => plan.clients.iter().any(|it| it.name == *name || it.owners.contains(name)),
+        other => matches!(other, Target::Holder | Target::Clients),
+    })
 }
 
 fn is_all_servers(target: &Target, plan: &Plan) -> bool {

@@ -1,8 +1,8 @@
 //! A rival that first asks at the worst moment. Unlike one that has waited, it is not between two polls then, and no
 //! fault holds up an earlier request of its own.
 
-use super::faults::duration;
-use super::starts::{Turn, hits_client};
+use super::faults::{duration, hits_client};
+use super::starts::Turn;
 use fencepost_check::measure::{Overrun, Overruns};
 use fencepost_model::{Access, Instant, Plan, PointKind, ProcessRole, Span};
 use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};

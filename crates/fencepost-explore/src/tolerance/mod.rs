@@ -9,40 +9,53 @@
 //! It can miss a harm that is rarer than one in a few hundred plans near a near miss, or that no near miss announces. It
 //! places at most five faults, and never moves one that waits for an event. Real systems get a sample of step 1, and no step 3.
 //!
+//! A file imports only from its own row and from the rows above it.
+//!
 //! | file | contents |
 //! | --- | --- |
-//! | `faults.rs` | the faults that the search may use, and their ranges |
-//! | `stage.rs` | the clients and the length of a run |
-//! | `layout.rs`, `slowed_holders.rs` | the links that are slow while all others are fast, and the tenures on them |
-//! | `tenures.rs` | the runs without these faults, and the tenures in them that are struck |
-//! | `latecomer.rs` | a rival that first asks at the worst moment |
-//! | `old_session.rs` | a holder whose work ends just before its session is renewed |
+//! | `sizes.rs`, `faults.rs` | the faults that the search may use, and their ranges |
 //! | `starts.rs`, `ends.rs` | the moments at which a fault begins, and ends |
-//! | `candidate.rs`, `trial.rs`, `runner.rs` | one run with faults, what it shows, and the memory of all runs |
-//! | `twin.rs` | the runs that a fenced lock shares with its plain twin |
+//! | `stage.rs`, `layout.rs` | the clients and the length of a run, and the links that are slow while all others are fast |
+//! | `recipe.rs`, `latecomer.rs` | the kinds of recorded runs, and a rival that first asks at the worst moment |
+//! | `candidate.rs`, `trial.rs`, `tenure.rs` | one run with faults, what it shows, and the tenure that they strike |
+//! | `question.rs`, `claim.rs` | a question, its answer, and what that answer calls safe |
+//! | `runner.rs`, `twin.rs` | the memory of all runs, and those that a fenced lock shares with its plain twin |
+//! | `recording.rs`, `strike.rs`, `crowd.rs` | a run without these faults, a fault in it, and a run with all clients |
+//! | `slowed_holders.rs` | the tenures on slow links |
+//! | `old_session.rs` | a holder whose work ends just before its session is renewed |
+//! | `tenures.rs` | all tenures that are struck |
 //! | `survey/`, `narrow/`, `refute/` | the three steps |
 
 mod candidate;
+mod claim;
+mod crowd;
 mod ends;
 mod faults;
 mod latecomer;
 mod layout;
 mod narrow;
 mod old_session;
+mod question;
+mod recipe;
+mod recording;
 mod refute;
 mod runner;
+mod sizes;
 mod slowed_holders;
 mod stage;
 mod starts;
+mod strike;
 mod survey;
+mod tenure;
 mod tenures;
 mod trial;
 mod twin;
 
 pub use crate::search::FailingRun;
-pub(crate) use faults::size_of;
-pub(crate) use narrow::noise;
-pub use narrow::{Precision, amount};
+pub(crate) use faults::{DRAWN_AS, size_of};
+pub use question::{Answer, Limit, Question, Wanted};
+pub(crate) use sizes::noise;
+pub use sizes::{Precision, Sizes, amount};
 pub(crate) use stage::remove_clients;
 pub use starts::{PlaceSample, first_holder, placements};
 pub use trial::{Broken, broken_in};
@@ -51,11 +64,11 @@ pub(crate) use twin::{TwinRuns, are_twins};
 use crate::axis::Axis;
 use crate::search::{SearchFindings, SearchTarget};
 use candidate::Candidate;
+use claim::Claim;
 use faults::Faults;
 use fencepost_model::property_name::{KEEPS_SERVING, PROGRESS};
-use fencepost_model::{Assumption, FaultKind, Plan, Span, Standing};
+use fencepost_model::{Plan, Span};
 use fencepost_sweep::{Harm, StopFlag};
-use refute::Claim;
 use runner::{Purpose, Runner};
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
@@ -63,8 +76,6 @@ use std::sync::Arc;
 use survey::Survey;
 use tenures::Tenures;
 
-/// The name from which a search draws its random values, in place of the scenario's.
-pub(crate) const DRAWN_AS: &str = "search";
 /// The number of the scenario's own runs against which an answer is checked.
 pub(crate) const SEEDS: u64 = 200;
 
@@ -73,94 +84,6 @@ const SHARED_RUNS: usize = 8;
 
 /// Failing runs of one search, for another to try.
 pub(crate) struct SharedRuns(Vec<Candidate>);
-
-/// Says whether a violation of this property is the harm that is asked about.
-pub type Wanted<'a> = &'a (dyn Fn(&str) -> bool + Sync);
-
-/// The sizes that the faults may have.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Sizes {
-    /// Each fault has the range that the scenario gives it. A margin may lie outside that range.
-    Written,
-    Between {
-        least: u64,
-        most: u64,
-    },
-}
-
-impl Sizes {
-    pub const fn exactly(size: u64) -> Sizes {
-        Sizes::Between { least: size, most: size }
-    }
-
-    pub const fn up_to(most: u64) -> Sizes {
-        Sizes::Between { least: 0, most }
-    }
-
-    fn includes(self, other: Sizes) -> bool {
-        match (self, other) {
-            (Sizes::Between { least, most }, Sizes::Between { least: from, most: to }) => {
-                least <= from && to <= most
-            }
-            _ => self == other,
-        }
-    }
-}
-
-#[derive(Clone, Copy)]
-pub struct Question<'a> {
-    pub harm: Wanted<'a>,
-    pub sizes: Sizes,
-    pub precision: Precision,
-    /// Sizes about which the caller needs an answer. None of them lies between the safe and the failing size.
-    pub marks: &'a [u64],
-    /// Whether to look for a safe size above, if even the shortest crash does the harm.
-    pub seeks_upper_limit: bool,
-}
-
-pub struct Answer {
-    /// `None` if no run did the harm.
-    pub limit: Option<Limit>,
-    /// The reason why the search cannot vouch for what it did not find; `None` if it can.
-    pub doubt: Option<String>,
-}
-
-/// The fewest faults that do a harm, and the size from which they do it.
-#[derive(Clone, Debug)]
-pub struct Limit {
-    /// The kind of fault that the sizes are about; `None` if the harm needs no fault.
-    pub kind: Option<FaultKind>,
-    /// The number of such faults in the failing run. Jumps of one clock count as one, with their sum as its size.
-    pub faults: u64,
-    /// The size next to `breaks` at which that many faults do no such harm; `None` if there is none.
-    pub safe: Option<u64>,
-    /// The size in the failing run; `None` if the fault has no size.
-    pub breaks: Option<u64>,
-    /// The worst of the wanted properties that the failing run breaks.
-    pub property: &'static str,
-    pub run: FailingRun,
-    /// Everything that these faults break.
-    pub broken: Broken,
-    /// The number of runs on the safe side.
-    pub survived: u64,
-    /// Whether runs were still moving the limit when the attack on it ended.
-    pub is_approximate: bool,
-}
-
-impl Limit {
-    /// Whether the data was damaged because a replica lacked the lock. From there on, only the race between many timers
-    /// protects it. So no size is safe for the data at which the lock is granted twice.
-    fn needs_luck_in_failover(&self) -> bool {
-        let Standing::Outside(all) = &self.run.violation.standing else { return false };
-        let lost_lock = all.iter().any(|it| it.assumption == Assumption::SynchronousReplication);
-        lost_lock && Harm::of_property(self.property) == Harm::Data && self.safe.is_some() && !self.is_upper()
-    }
-
-    /// Whether the harm needs a fault that is short enough.
-    fn is_upper(&self) -> bool {
-        self.safe.is_some() && self.safe > self.breaks
-    }
-}
 
 /// The search of one lock, with one job and one set of faults. All its questions share their runs.
 ///

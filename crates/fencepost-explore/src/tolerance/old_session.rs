@@ -1,10 +1,12 @@
 //! A holder whose session is older than its tenure. However short its work is, it can then end just before a renewal.
 
 use super::ends::exchange;
+use super::recipe::{Recipe, Rivals, Work};
+use super::recording::{record, record_with_run};
 use super::runner::Runner;
 use super::stage::Speed;
 use super::starts::Turn;
-use super::tenures::{Recipe, Rivals, Tenure, Work, record, record_with_run};
+use super::tenure::Tenure;
 use crate::search::named_in_order;
 use fencepost_model::Span;
 use fencepost_sim::{FaultPlaceKind, RunResult};

@@ -1,15 +1,16 @@
 //! Runs candidates, and remembers the result of each.
 
 use super::candidate::{Candidate, CandidateId, World};
+use super::claim::Upheld;
 use super::ends::{Class, Course};
-use super::faults::{Faults, Origin, origin, resize, size_of};
-use super::refute::Upheld;
+use super::faults::{DRAWN_AS, Faults, Origin, origin, resize, size_of};
+use super::question::Wanted;
+use super::recipe::Recipe;
 use super::stage::{Cast, Stage};
 use super::starts::StartParts;
-use super::tenures::{Recipe, Tenure};
+use super::tenure::Tenure;
 use super::trial::{self, Broken, Rig, Sight, Trial, broken_in};
 use super::twin::{Key, TwinRuns};
-use super::{DRAWN_AS, Wanted};
 use crate::axis::{Axis, lost_in_a_row};
 use crate::search::{SearchFindings, SearchTarget};
 use fencepost_check::measure::Overrun;

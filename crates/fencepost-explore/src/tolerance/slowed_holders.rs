@@ -1,9 +1,11 @@
 //! Records the tenures of a holder whose links are slow, while those of its rivals are fast.
 
 use super::layout::Layout;
+use super::recipe::{Recipe, Rivals, Work};
+use super::recording::record;
 use super::runner::Runner;
 use super::stage::Speed;
-use super::tenures::{Recipe, Rivals, Tenure, Work, record};
+use super::tenure::Tenure;
 
 /// The most runs in which a rival races the holder for its votes.
 const RACES: u64 = 16;

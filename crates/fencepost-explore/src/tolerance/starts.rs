@@ -4,7 +4,7 @@
 //! The holder's requests for a renewal also count with their second one, because a renewal can have two phases.
 
 use super::ends::Class;
-use super::faults::resize;
+use super::faults::{hits_client, resize};
 use crate::axis::{Axis, lost_in_a_row, numbered};
 use crate::search::{NamedPlace, named_in_order};
 use fencepost_model::{
@@ -335,14 +335,6 @@ impl Start {
         }
         fault
     }
-}
-
-/// Whether the target consists of clients alone.
-pub(super) fn hits_client(target: &Target, plan: &Plan) -> bool {
-    target.members().iter().all(|member| match member {
-        Target::Named(name) => plan.clients.iter().any(|it| it.name == *name || it.owners.contains(name)),
-        other => matches!(other, Target::Holder | Target::Clients),
-    })
 }
 
 /// Every way to inject one fault of an axis, with this size, into the first tenure of a recorded run.

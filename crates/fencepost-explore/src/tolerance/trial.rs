@@ -3,8 +3,8 @@
 use super::candidate::Candidate;
 use super::ends::Course;
 use super::faults::{Faults, duration, origin};
+use super::recipe::{Recipe, Rivals};
 use super::stage::{Cast, Stage, space_out};
-use super::tenures::{Recipe, Rivals};
 use crate::search::{FailingRun, SearchRun, SearchTarget};
 use fencepost_model::{EndOfRun, FaultImpact, Instant, Plan, PlannedFault, Span, Violation, property_name};
 use fencepost_scenario::ClaimLimits;

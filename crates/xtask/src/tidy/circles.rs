@@ -11,6 +11,9 @@ const KNOWN: &str = "crates/xtask/src/tidy/known_circles.txt";
 /// The crates in which the rule holds between all files.
 const STRICT: [&str; 1] = ["crates/fencepost-try"];
 
+/// The top modules, each with its crate, between whose own files the rule holds too.
+const LAYERED: [(&str, &str); 1] = [("crates/fencepost-explore", "tolerance")];
+
 /// Each dependency between two modules, with a file that has it.
 type Graph = BTreeMap<(String, String), String>;
 
@@ -42,14 +45,22 @@ pub fn check(tree: &FileTree) -> Vec<TidyFinding> {
 }
 
 fn graph(tree: &FileTree, package: &str) -> Graph {
-    let depth = if STRICT.contains(&package) { usize::MAX } else { 1 };
-    let top = |module: &Name| match module.len() {
+    let roots = ["src/lib.rs", "lib.rs", "src/main.rs"].map(|root| format!("{package}/{root}"));
+    let all = roots.iter().flat_map(|root| dependencies(tree, root));
+    let edges = all.map(|it| (edge(package, &it.from, &it.to), it.file));
+    edges.filter(|((from, to), _)| from != to).collect()
+}
+
+/// The two ends of a dependency: files where the rule holds between files, and top modules elsewhere.
+fn edge(package: &str, from: &Name, to: &Name) -> (String, String) {
+    let is_layered = |top: &String| LAYERED.contains(&(package, top));
+    let is_inside_layered = from.first() == to.first() && from.first().is_some_and(is_layered);
+    let depth = if STRICT.contains(&package) || is_inside_layered { usize::MAX } else { 1 };
+    let shortened = |module: &Name| match module.len() {
         0 => "crate".to_owned(),
         length => module[..length.min(depth)].join("::"),
     };
-    let roots = ["src/lib.rs", "lib.rs", "src/main.rs"].map(|root| format!("{package}/{root}"));
-    let all = roots.iter().flat_map(|root| dependencies(tree, root));
-    all.map(|it| ((top(&it.from), top(&it.to)), it.file)).filter(|((from, to), _)| from != to).collect()
+    (shortened(from), shortened(to))
 }
 
 /// The modules from `start` to `goal`, with arrows between them; `None` if `start` does not depend on `goal`.
@@ -114,5 +125,22 @@ mod tests {
     fn no_file_imports_in_a_circle_in_a_strict_crate() {
         assert_eq!(found("p", "", "use super::B;", ""), [""; 0]);
         assert_eq!(found(STRICT[0], "", "use super::B;", ""), ["b/mod.rs", "b/inner.rs"]);
+    }
+
+    #[test]
+    fn no_file_imports_in_a_circle_in_a_layered_module() {
+        let (package, layered) = LAYERED[0];
+        for (module, findings) in [(layered, 2), ("other", 0)] {
+            let mut tree = FileTree::of(&[]);
+            for (file, text) in [
+                ("Cargo.toml".to_owned(), ""),
+                ("lib.rs".to_owned(), &format!("mod {module};")),
+                (format!("{module}/mod.rs"), "mod inner;\npub struct Outer(inner::Inner);"),
+                (format!("{module}/inner.rs"), "use super::Outer;\npub struct Inner;"),
+            ] {
+                tree.add(format!("{package}/{file}"), text.into());
+            }
+            assert_eq!(check(&tree).len(), findings, "{module}");
+        }
     }
 }

@@ -6,14 +6,16 @@
 mod other_starts;
 
 use super::candidate::Candidate;
+use super::claim::{Claim, Margin, SafeSizes};
 use super::faults::{is_crash, origin, size_of};
-use super::refute::{Attack, Claim, Margin, SafeSizes, Verdict};
+use super::question::{Limit, Question, Wanted};
+use super::refute::{Attack, Verdict};
 use super::runner::{BATCH, Purpose, Runner};
+use super::sizes::{Precision, Sizes, noise};
 use super::survey::{SERIES, Survey, affordable};
 use super::tenures::Tenures;
 use super::trial::broken_in;
-use super::{Limit, Question, Sizes, Wanted};
-use fencepost_model::{Fault, FaultKind, Plan, PlannedFault, Quantity, Span, Standing};
+use fencepost_model::{Fault, FaultKind, PlannedFault, Span, Standing};
 use fencepost_sweep::severity;
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
@@ -25,14 +27,6 @@ const FEW_FAULTS: usize = 8;
 
 /// A later candidate seldom gains much, so its halving begins with the interval divided by this.
 const SHORT_STEP: u64 = 8;
-
-/// The distance between the safe and the failing size at which the halving ends.
-#[derive(Clone, Copy, Debug)]
-pub enum Precision {
-    /// They are neighbours among the sizes with two significant digits, in milliseconds or parts per million.
-    TwoDigits,
-    Within(u64),
-}
 
 /// A size at which a candidate fails, and the nearest one at which nothing is known to.
 struct Edge {
@@ -396,57 +390,6 @@ fn with_jumps_summed(faults: &[PlannedFault]) -> Vec<PlannedFault> {
     all
 }
 
-/// The size below which the luck of single messages decides, and not the size of a fault: one round trip.
-pub(crate) fn noise(plan: &Plan, kind: FaultKind) -> u64 {
-    if kind == FaultKind::Drift { 0 } else { plan.network.longest_latency().saturating_mul(2).0 }
-}
-
 fn unit(kind: FaultKind) -> u64 {
     if kind == FaultKind::Drift { 1 } else { Span::from_millis(1).0 }
-}
-
-impl Precision {
-    /// A round size near the middle of two others; `None` if they are close enough.
-    pub(crate) fn between(self, low: u64, high: u64, unit: u64) -> Option<u64> {
-        let middle = low.midpoint(high);
-        match self {
-            Precision::TwoDigits => {
-                let step = unit * 10u64.pow((middle / unit).max(10).ilog10() - 1);
-                let below = middle - middle % step;
-                [below, below + step].into_iter().find(|size| low < *size && *size < high)
-            }
-            Precision::Within(resolution) => {
-                let round = middle - middle % resolution.max(1);
-                let above = round + resolution.max(1);
-                let sizes = [round, above, middle].into_iter().find(|size| low < *size && *size < high);
-                sizes.filter(|_| high - low > resolution.max(1))
-            }
-        }
-    }
-}
-
-/// Converts a quantity to a plain number: nanoseconds, parts per million or a count.
-pub fn amount(quantity: Quantity) -> u64 {
-    match quantity {
-        Quantity::Span(span) => span.0,
-        Quantity::Ppm(amount) | Quantity::Times(amount) => amount,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::Precision;
-
-    #[test]
-    fn halving_ends_at_neighbours_with_two_digits() {
-        for (threshold, neighbours) in
-            [(1_730, (1_700, 1_800)), (995, (990, 1_000)), (7, (6, 7)), (4_310, (4_300, 4_321))]
-        {
-            let (mut low, mut high) = (0, 4_321);
-            while let Some(middle) = Precision::TwoDigits.between(low, high, 1) {
-                *(if middle < threshold { &mut low } else { &mut high }) = middle;
-            }
-            assert_eq!((low, high), neighbours);
-        }
-    }
 }

@@ -2,10 +2,11 @@
 
 use super::{Edge, Narrower};
 use crate::tolerance::candidate::Candidate;
-use crate::tolerance::refute::NOTICEABLE;
+use crate::tolerance::claim::NOTICEABLE;
+use crate::tolerance::recipe::Recipe;
 use crate::tolerance::stage::Speed;
-use crate::tolerance::survey::at_same_step;
-use crate::tolerance::tenures::{Recipe, tenure_with_luck};
+use crate::tolerance::strike::at_same_step;
+use crate::tolerance::tenures::tenure_with_luck;
 use fencepost_model::{FaultKind, Span};
 use std::sync::Arc;
 

@@ -2,15 +2,14 @@
 //!
 //! Nothing here knows a lock or a kind of fault. A miss is mended in `variation.rs`, by varying a further value of a plan.
 
-mod claim;
+mod coverage;
 mod dice;
 mod patience;
 mod pool;
 mod variation;
 
-pub(super) use claim::{Claim, Margin, NOTICEABLE, SafeSizes, Upheld};
-
 use super::candidate::Candidate;
+use super::claim::{Claim, Upheld};
 use super::runner::{BATCH, Purpose, Runner};
 use super::tenures::Tenures;
 use dice::Dice;

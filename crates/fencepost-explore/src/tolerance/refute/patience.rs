@@ -1,7 +1,7 @@
 //! Decides how long an attack goes on. All amounts are steps of the simulator, at the default effort.
 
-use super::claim::{Claim, Margin};
 use super::pool::Danger;
+use crate::tolerance::claim::{Claim, Margin};
 
 /// The steps that a run costs beside its own, for drawing and setting up its plan.
 const SET_UP: u64 = 500;
@@ -75,8 +75,8 @@ impl Patience {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::tolerance::Sizes;
-    use crate::tolerance::refute::SafeSizes;
+    use crate::tolerance::claim::SafeSizes;
+    use crate::tolerance::sizes::Sizes;
     use fencepost_model::FaultKind;
 
     fn claim(edge: u64) -> Claim<'static> {

@@ -1,8 +1,8 @@
 //! The runs from which an attack starts: those that did the harm beyond the claim, and near misses within it.
 
-use super::claim::Claim;
 use super::dice::Dice;
 use crate::tolerance::candidate::{Aim, Candidate};
+use crate::tolerance::claim::Claim;
 use crate::tolerance::ends::{Class, exchange};
 use crate::tolerance::faults::duration;
 use crate::tolerance::runner::{Outcome, Runner};

@@ -1,14 +1,15 @@
 //! Draws the plans of an attack. Whatever the search is to find has to be within reach of these variations.
 
 use super::dice::Dice;
-use crate::tolerance::Sizes;
 use crate::tolerance::candidate::{Aim, Candidate};
+use crate::tolerance::crowd::crowd;
 use crate::tolerance::faults::{MOST_FAULTS, duration, origin, resize, size_of};
 use crate::tolerance::layout::Layout;
 use crate::tolerance::runner::Runner;
+use crate::tolerance::sizes::Sizes;
 use crate::tolerance::stage::Speed;
 use crate::tolerance::starts::Start;
-use crate::tolerance::survey::{at_same_step, crowd, strike};
+use crate::tolerance::strike::{at_same_step, strike};
 use crate::tolerance::tenures::{Tenures, further_tenure};
 use fencepost_model::{Distribution, Instant, Placement, Plan, PlannedFault, Span};
 use std::iter::repeat_n;

@@ -1,11 +1,9 @@
-//! Runs with all of the scenario's clients, whose faults come at their drawn times.
+//! The last round of the survey: the crowds, and the scenario's own runs.
 
 use super::Surveyor;
-use crate::tolerance::Sizes;
 use crate::tolerance::candidate::{Candidate, World};
-use crate::tolerance::faults::{resize, size_of};
-use crate::tolerance::runner::Runner;
-use crate::tolerance::tenures::draw_crowd;
+use crate::tolerance::crowd::crowd;
+use crate::tolerance::sizes::Sizes;
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
@@ -29,19 +27,4 @@ impl Surveyor<'_, '_> {
         all.extend(self.survey.crowds.iter().cloned());
         self.judge(all.into_iter().map(|candidate| (candidate, None)).collect())
     }
-}
-
-/// The crowd with this number, whose faults have these sizes. For an axis, it keeps one of its faults.
-pub(crate) fn crowd(runner: &Runner<'_>, number: u64, sizes: Sizes) -> Candidate {
-    let (world, mut faults) = draw_crowd(runner, number);
-    if let Sizes::Between { least, most } = sizes {
-        for fault in &mut faults {
-            let size = size_of(&fault.what).map(|size| size.clamp(least, most));
-            size.into_iter().for_each(|size| resize(&mut fault.what, size));
-        }
-    }
-    if runner.faults.axis.is_some() && !faults.is_empty() {
-        faults = vec![faults.swap_remove(number as usize % faults.len())];
-    }
-    Candidate::unaimed(Arc::new(world), faults)
 }

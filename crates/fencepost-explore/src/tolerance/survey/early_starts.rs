@@ -3,11 +3,12 @@
 //! A fault that begins while the holder is idle acts like a shorter one that begins at the holder's next step. So these
 //! starts reach the effects of sizes below the fault's range.
 
-use super::{Surveyor, by_involvement, strike};
+use super::Surveyor;
 use crate::tolerance::candidate::Candidate;
 use crate::tolerance::ends::{JUST, exchange};
 use crate::tolerance::starts::Actor;
-use crate::tolerance::tenures::Tenure;
+use crate::tolerance::strike::{by_involvement, strike};
+use crate::tolerance::tenure::Tenure;
 
 impl Surveyor<'_, '_> {
     pub(super) fn early_starts(&mut self) -> Result<(), String> {

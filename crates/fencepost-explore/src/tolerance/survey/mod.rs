@@ -5,17 +5,18 @@ mod crowds;
 mod early_starts;
 mod several_faults;
 
-pub(super) use crowds::crowd;
-
-use super::Sizes;
 use super::candidate::{Aim, Candidate};
+use super::claim::Claim;
 use super::ends::{Class, End};
 use super::faults::{RangedFault, is_crash, origin};
-use super::refute::{Attack, Claim, Hit, Verdict};
+use super::refute::{Attack, Hit, Verdict};
 use super::runner::{Outcome, Purpose, Runner};
+use super::sizes::Sizes;
 use super::starts::{PlaceSample, Start};
-use super::tenures::{Tenure, Tenures};
-use fencepost_model::{PlannedFault, Target, property_name};
+use super::strike::{by_involvement, strike};
+use super::tenure::Tenure;
+use super::tenures::Tenures;
+use fencepost_model::{PlannedFault, property_name};
 use fencepost_sweep::Harm;
 use std::cmp::Reverse;
 use std::collections::BTreeSet;
@@ -285,56 +286,6 @@ impl Surveyor<'_, '_> {
 pub(super) fn affordable<T>(runner: &Runner<'_>, all: Vec<T>) -> Vec<T> {
     let step = if runner.target.variant.kind.is_real() { all.len().div_ceil(REAL_ROUND).max(1) } else { 1 };
     all.into_iter().step_by(step).collect()
-}
-
-/// One fault with its largest size, beside the fixed faults of the tenure.
-pub(super) fn strike(
-    runner: &Runner<'_>,
-    tenure: &Tenure,
-    (group, fault): (usize, &RangedFault),
-    start: &Start,
-    sizes: Sizes,
-) -> Candidate {
-    let (_, most) = fault.range(sizes);
-    let client = runner.faults.axis.map(|_| tenure.client.as_str());
-    let mut placed = start.place(fault.against(&tenure.client, &tenure.world.plan), client);
-    placed.name = origin(&placed).to_string();
-    let kind = placed.what.kind();
-    let faults = [tenure.fixed_faults(sizes), vec![placed]].concat();
-    let aim = Some(Aim { group, step: start.step.clone() });
-    runner.resized(&Candidate { world: tenure.world.clone(), faults, aim, began: Some(start.at) }, kind, most)
-}
-
-/// The last fault of a candidate in another tenure, on the `nth` of its targets. `None` if the tenure lacks its step.
-pub(super) fn at_same_step(
-    runner: &Runner<'_>,
-    tenure: &Tenure,
-    lead: &Candidate,
-    nth: usize,
-    sizes: Sizes,
-) -> Option<Candidate> {
-    let Some(aim) = &lead.aim else {
-        return Some(Candidate::unaimed(tenure.world.clone(), lead.faults.clone()));
-    };
-    let start = tenure.starts.iter().find(|start| start.step == aim.step)?;
-    let (near, _) = by_involvement(&runner.faults.groups[aim.group], tenure);
-    Some(strike(runner, tenure, (aim.group, near[nth % near.len()]), start, sizes))
-}
-
-/// The faults whose targets take part in a tenure, and the others. If none does, all count as taking part.
-fn by_involvement<'a>(
-    group: &'a [RangedFault],
-    tenure: &Tenure,
-) -> (Vec<&'a RangedFault>, Vec<&'a RangedFault>) {
-    let takes_part = |target: &Target| match target {
-        Target::Named(name) => *name == tenure.client || tenure.voters.contains(name),
-        _ => true,
-    };
-    let is_near = |fault: &&RangedFault| {
-        fault.largest.what.target().is_some_and(|it| it.members().iter().any(takes_part))
-    };
-    let (near, far): (Vec<_>, Vec<_>) = group.iter().partition(is_near);
-    if near.is_empty() { (far, near) } else { (near, far) }
 }
 
 #[cfg(test)]

@@ -1,9 +1,10 @@
 //! Candidates with more than one fault.
 
-use super::{Surveyor, by_involvement};
+use super::Surveyor;
 use crate::tolerance::candidate::Candidate;
 use crate::tolerance::faults::{MOST_FAULTS, duration, is_crash, origin, size_of};
 use crate::tolerance::runner::{Purpose, Runner};
+use crate::tolerance::strike::by_involvement;
 use fencepost_model::{Instant, Placement, PlannedFault, Span};
 use std::collections::BTreeSet;
 

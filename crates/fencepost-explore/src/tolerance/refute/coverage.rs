@@ -1,90 +1,17 @@
-//! The statement that an attack tries to refute, and the plans that it covers.
+//! Decides which plans a claim covers, and fits a drawn plan into them.
 
 use super::dice::Dice;
 use crate::tolerance::candidate::Candidate;
+use crate::tolerance::claim::{Claim, Margin, NOTICEABLE, SafeSizes};
 use crate::tolerance::faults::{resize, size_of};
 use crate::tolerance::runner::Runner;
-use crate::tolerance::{Sizes, Wanted, noise};
-use fencepost_model::{FaultKind, PlannedFault, Span, property_name};
-use std::collections::BTreeSet;
-
-/// An overrun can move a margin noticeably if it exceeds the margin divided by this.
-pub(crate) const NOTICEABLE: u64 = 33;
-/// A margin has two digits, so one step can move it by itself divided by this.
-const LARGEST_STEP: u64 = 10;
-
-/// "No run with such faults does this harm."
-#[derive(Clone, Copy)]
-pub(crate) struct Claim<'h> {
-    pub harm: Wanted<'h>,
-    /// The ranges of the faults that `margin` does not limit.
-    pub sizes: Sizes,
-    /// `None` if the claim covers all of the scenario's faults.
-    pub margin: Option<Margin>,
-}
-
-/// The harm needs this many faults of one kind, and a size beyond the safe ones.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Margin {
-    pub kind: FaultKind,
-    pub faults: usize,
-    /// `None` if no size is safe for that many faults.
-    pub safe: Option<SafeSizes>,
-}
-
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) struct SafeSizes {
-    /// The one next to a failing size.
-    pub edge: u64,
-    /// The one furthest from it. For a crash that has to be short, it is the larger.
-    pub far: u64,
-}
-
-/// A claim that has survived its attack.
-pub(crate) struct Upheld {
-    properties: BTreeSet<&'static str>,
-    sizes: Sizes,
-    margin: Option<Margin>,
-    pub(super) is_approximate: bool,
-}
-
-impl Upheld {
-    pub(super) fn of(claim: &Claim<'_>, is_approximate: bool) -> Upheld {
-        Upheld { properties: claim.properties(), sizes: claim.sizes, margin: claim.margin, is_approximate }
-    }
-
-    pub(super) fn implies(&self, claim: &Claim<'_>) -> bool {
-        let is_same_margin = self.margin.is_some() && self.margin == claim.margin;
-        is_same_margin && self.sizes == claim.sizes && claim.properties().is_subset(&self.properties)
-    }
-}
+use crate::tolerance::sizes::{Sizes, noise};
+use fencepost_model::PlannedFault;
 
 impl Claim<'_> {
     /// The number of the search's runs so far that the claim covers.
     pub fn runs(&self, runner: &Runner<'_>) -> u64 {
         runner.tried.iter().filter(|it| !it.world.is_seed && self.covers(runner, it)).count() as u64
-    }
-
-    /// Whether the claim covers no fault at all.
-    pub(super) fn is_empty(&self) -> bool {
-        self.margin.is_some_and(|margin| margin.faults <= 1 && margin.safe.is_none())
-    }
-
-    /// Whether a run that does the harm with this size overshoots by far. Then a single event sets the margin, such as a
-    /// retry that comes just in time, and with other luck it may come too late.
-    pub(super) fn is_cliff(&self, size: u64, overrun: Span) -> bool {
-        let safe = self.margin.and_then(|margin| margin.safe);
-        safe.is_some_and(|safe| overrun.0 > safe.edge.abs_diff(size) + safe.edge / LARGEST_STEP)
-    }
-
-    /// The properties that the claim is about.
-    fn properties(&self) -> BTreeSet<&'static str> {
-        property_name::PROPERTIES.iter().map(|(name, _)| *name).filter(|name| (self.harm)(name)).collect()
-    }
-
-    /// The least change of the margin that matters.
-    pub(super) fn noticeable(&self) -> u64 {
-        self.margin.and_then(|margin| margin.safe).map_or(0, |safe| safe.edge / NOTICEABLE)
     }
 
     pub fn covers(&self, runner: &Runner<'_>, candidate: &Candidate) -> bool {
@@ -152,23 +79,7 @@ impl Claim<'_> {
     }
 }
 
-impl Margin {
-    /// Whether the other margin differs by more than the precision of the search.
-    pub(super) fn is_far_from(self, other: Margin) -> bool {
-        match (self.safe, other.safe) {
-            (Some(one), Some(two)) if self.faults == other.faults => {
-                one.edge.abs_diff(two.edge) > one.edge / LARGEST_STEP
-            }
-            _ => self != other,
-        }
-    }
-}
-
 impl SafeSizes {
-    fn contains(self, size: u64) -> bool {
-        (self.edge.min(self.far)..=self.edge.max(self.far)).contains(&size)
-    }
-
     /// Most sizes lie near the edge. Some lie near the far end, because a small fault can do what a larger one does not.
     fn draw(self, fine: u64, dice: &mut Dice) -> u64 {
         let width = self.edge.abs_diff(self.far);
