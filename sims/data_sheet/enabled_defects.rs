@@ -27,6 +27,12 @@ impl EnabledDefects {
     pub(crate) const fn is_planted(self, place: usize) -> bool {
         cfg!(feature = "simulator") && self.contains(place)
     }
+
+    /// Whether any defect takes effect.
+    #[inline]
+    pub(crate) const fn is_any_planted(self) -> bool {
+        cfg!(feature = "simulator") && self.0 != 0
+    }
 }
 
 // Tests in the workspace always have the simulator, so the compiler checks the other build.

@@ -1,15 +1,129 @@
-//! Replacements for parts of the algorithm, used when certain defects are switched on.
+//! The planted bugs: first the steps that they change, then the code that replaces those steps.
+//!
+//! Without a bug, each step does what its comment says. A build without the simulator has no bugs.
 
-use super::lock::RedisProof;
-use super::{RedisDefect, RedisLock};
+use super::retry::RetryOutcome;
+use super::{RedisDefect, RedisLock, RedisProof, RedisSettings, WaitBy};
 use crate::stores::Purpose;
 use crate::stores::kv::{Answer, Command, Entry, KeyValue, PubSub, Script};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Reply, channel, timeout};
-use fencepost_model::StoreValue;
+use fencepost_model::{Mono, Span, StoreValue};
 use std::cell::RefCell;
 use std::collections::{BTreeSet, VecDeque};
 use std::rc::Rc;
 use std::sync::Arc;
+
+impl<E: Env, P: KeyValue> RedisLock<E, P> {
+    /// Returns a unique value for the lock's key.
+    #[inline(always)]
+    pub(super) fn fresh_value(&self) -> StoreValue {
+        if self.settings.has(RedisDefect::ConstantOwnerToken) {
+            return StoreValue::Opaque(1);
+        }
+        if self.settings.has(RedisDefect::WallClockExpiry) {
+            return self.end_by_wall_clock();
+        }
+        StoreValue::Opaque(self.env.holder_id())
+    }
+
+    /// The time from which a lease counts: when its command was sent.
+    #[inline(always)]
+    pub(super) fn lease_start(&self, sent_at: Mono) -> Mono {
+        if self.settings.has(RedisDefect::TtlFromResponse) { self.env.mono() } else { sent_at }
+    }
+
+    /// Sends one try of a command, like `send`.
+    pub(super) async fn send_with_defects(&self, purpose: Purpose, command: Command) -> Reply<Answer> {
+        let is_extension = matches!(command, Command::Eval(Script::ExpireIfEqual { .. }));
+        let command = altered(command, &self.settings);
+        let reply = match &self.leftovers {
+            Some(leftovers) if self.settings.has(RedisDefect::LateReplyMisread) => {
+                self.send_on_reused_connection(leftovers, purpose, command).await
+            }
+            _ => self.send(purpose, command).await,
+        };
+        if is_extension && self.settings.has(RedisDefect::ExtendFalseSuccess) {
+            return reply.map(|_| Answer::Integer(1));
+        }
+        reply
+    }
+
+    /// Sends the several commands that a bug has in place of one atomic command. None of them is retried.
+    pub(super) async fn send_split(&self, purpose: Purpose, entry: &Entry) -> RetryOutcome {
+        let reply = match purpose {
+            Purpose::Release => self.get_then_delete(entry).await,
+            _ if self.settings.has(RedisDefect::SetnxThenExpire) => self.set_then_expire(entry).await,
+            _ => self.set_by_wall_clock(entry).await,
+        };
+        // Only an extension needs `sent_at`, and no bug splits that.
+        RetryOutcome { reply, sent_at: Mono(0), last_unanswered: None }
+    }
+}
+
+impl RedisSettings {
+    /// The lease that commands ask for: `ttl`.
+    #[inline]
+    pub(super) fn sent_ttl(&self) -> Span {
+        match self.has(RedisDefect::TtlRoundedDown) {
+            true => Span::from_secs((self.ttl.as_millis() / 1_000).max(1)),
+            false => self.ttl,
+        }
+    }
+
+    /// Whether the key has an expiry that can be extended.
+    pub(super) fn expires_at_server(&self) -> bool {
+        self.expiry && !self.has(RedisDefect::WallClockExpiry)
+    }
+
+    /// Whether the command that sets the key also gives it an expiry.
+    #[inline]
+    pub(super) fn sets_expiry(&self) -> bool {
+        self.expiry && !self.splits_command(Purpose::Acquire)
+    }
+
+    /// Whether even the first try of an acquire uses the script for retries. Only that script tells a client that
+    /// waits for release messages when the holder's key expires.
+    #[inline]
+    pub(super) fn asks_for_remaining_ttl(&self) -> bool {
+        self.wait_by == WaitBy::Notice && !self.splits_command(Purpose::Acquire)
+    }
+
+    /// Whether a bug replaces the command for this purpose by several.
+    #[inline]
+    pub(super) fn splits_command(&self, purpose: Purpose) -> bool {
+        match purpose {
+            Purpose::Acquire => {
+                self.has(RedisDefect::SetnxThenExpire) || self.has(RedisDefect::WallClockExpiry)
+            }
+            Purpose::Release => self.has(RedisDefect::GetThenDelRelease),
+            _ => false,
+        }
+    }
+}
+
+/// Returns the command, unless a bug weakens its check of the owner.
+pub(super) fn altered(command: Command, settings: &RedisSettings) -> Command {
+    let Command::Eval(script) = command else { return command };
+    match script {
+        Script::ExpireIfEqual { key, value, lives } if settings.has(RedisDefect::RenewAsUpsert) => {
+            Command::Set { key, value, lives: Some(lives) }
+        }
+        Script::ExpireIfEqual { key, value, lives } if settings.has(RedisDefect::ExtendRecreatesExpired) => {
+            Command::Eval(Script::ExpireIfEqualOrSet { key, value, lives })
+        }
+        Script::DeleteIfEqual { key, .. } | Script::DeleteIfEqualAndPublish { key, .. }
+            if settings.has(RedisDefect::ReleaseNoOwnerCheck) =>
+        {
+            Command::Delete { key }
+        }
+        script => Command::Eval(script),
+    }
+}
+
+/// The hook that rewrites each command; `None` unless a bug needs one.
+pub(super) fn rewrite(env: &impl Env, settings: &RedisSettings) -> Option<Rc<dyn Fn(Command) -> Command>> {
+    settings.has(RedisDefect::IdentityByThreadId).then(|| as_current_thread(env.clone()))
+}
 
 /// State that a defective client wrongly keeps after a failure.
 #[derive(Default)]
@@ -20,10 +134,19 @@ pub(super) struct Leftovers {
     watchdogs: RefCell<BTreeSet<Arc<str>>>,
 }
 
+impl Leftovers {
+    /// `None` unless a bug needs this state.
+    pub fn of(settings: &RedisSettings) -> Option<Rc<Leftovers>> {
+        let is_needed =
+            settings.has(RedisDefect::LateReplyMisread) || settings.has(RedisDefect::StaleWatchdogEntry);
+        is_needed.then(Rc::default)
+    }
+}
+
 /// Implements the defect `late-reply-misread`.
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Sends a command, and returns the oldest unread reply. A reply that comes after the time-out stays unread.
-    pub(super) async fn send_on_reused_connection(
+    async fn send_on_reused_connection(
         &self,
         leftovers: &Rc<Leftovers>,
         purpose: Purpose,
@@ -61,7 +184,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Creates the key without an expiry, and sets the expiry with a second command. A client that dies in
     /// between leaves the key forever.
-    pub(super) async fn set_then_expire(&self, entry: &Entry) -> Reply<Answer> {
+    async fn set_then_expire(&self, entry: &Entry) -> Reply<Answer> {
         let set = self.send(Purpose::Acquire, entry.acquire(&self.settings)).await;
         if matches!(set, Reply::Done(Answer::Ok | Answer::Integer(_))) {
             let (key, lives) = (entry.key.clone(), self.settings.ttl);
@@ -75,7 +198,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Checks that the key has our value, and deletes it with a second command. By then it may
     /// belong to somebody else.
-    pub(super) async fn get_then_delete(&self, entry: &Entry) -> Reply<Answer> {
+    async fn get_then_delete(&self, entry: &Entry) -> Reply<Answer> {
         let key = entry.key.clone();
         match self.send(Purpose::Release, Command::Get { key: key.clone() }).await {
             Reply::Done(Answer::Value(value)) if value == entry.value => {
@@ -91,10 +214,10 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 impl<E: Env, P: PubSub> RedisLock<E, P> {
     /// Runs the acquire in a separate task, as libraries with callbacks do. If the caller stops waiting, the
     /// task may still get the lock and start a renewal that nobody cancels.
-    pub(super) async fn poll_detached(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
+    pub(super) async fn acquire_detached(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
         let (answers, mut answer) = channel();
         let lock = self.clone();
-        self.env.spawn(async move { answers.send(lock.take(ask, false).await) });
+        self.env.spawn(async move { answers.send(lock.wait_like_a_library(&ask).await) });
         answer.receive().await.unwrap_or(Acquired::Unknown)
     }
 }
@@ -102,12 +225,12 @@ impl<E: Env, P: PubSub> RedisLock<E, P> {
 /// Implements the defect `wall-clock-expiry`.
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
     /// Returns the end of a new lease by this client's wall clock, to be stored as the key's value.
-    pub(super) fn end_by_wall_clock(&self) -> StoreValue {
+    fn end_by_wall_clock(&self) -> StoreValue {
         StoreValue::Integer(self.env.wall().0 + self.settings.ttl.0 as i64)
     }
 
     /// Sets the key if it does not exist, or if its lease is over by this client's wall clock.
-    pub(super) async fn set_by_wall_clock(&self, entry: &Entry) -> Reply<Answer> {
+    async fn set_by_wall_clock(&self, entry: &Entry) -> Reply<Answer> {
         let set = self.send(Purpose::Acquire, entry.acquire(&self.settings)).await;
         if set != Reply::Done(Answer::Nil) {
             return set;
@@ -126,7 +249,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
 
 /// Implements `identity-by-thread-id`: each command names a random thread of the process as the owner. A
 /// thread that finds its own name in the key enters the lock again.
-pub(super) fn as_current_thread(env: impl Env) -> Rc<dyn Fn(Command) -> Command> {
+fn as_current_thread(env: impl Env) -> Rc<dyn Fn(Command) -> Command> {
     const THREADS: u64 = 2;
     let process = env.random();
     Rc::new(move |command| {

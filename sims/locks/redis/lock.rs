@@ -1,388 +1,88 @@
-//! Acquire, extend and release of the lock on one Redis.
+//! The lock on one Redis: a key with a random value and an expiry.
+//!
+//! - **Acquire.** Send `SET key value NX PX ttl`, with a fresh random value. If the key exists, somebody else holds
+//!   the lock: pause for a random time and try again, until the caller's time is up.
+//! - **Deadline.** The owner may rely on the lock for `ttl`, less an allowance for clock drift and a reserve. That
+//!   time counts from before the command was sent. A grant that arrives after its deadline counts as a time-out.
+//! - **Token.** There is none by default. With `fencing`, the script that sets the key also increments a counter.
+//! - **Extend.** A script runs `if GET key == value then PEXPIRE key ttl`, and the deadline counts anew from when
+//!   it was sent. With `renew`, a background task does this at a fixed interval.
+//! - **Release.** A script runs `if GET key == value then DEL key`, so it cannot delete the next holder's key.
+//! - **No answer.** A failed attempt may still have set the key, so that release is repeated in the background.
+//!
+//! Source: the Redis pages on `SET` and on distributed locks. The habits of client libraries are in `library.rs`,
+//! and planted bugs in `defective.rs`.
 
-use super::commands;
-#[cfg(feature = "simulator")]
-use super::defective::Leftovers;
+use super::clean_up::Unsettled;
+use super::defective::{self, Leftovers};
+use super::library::ReusedValue;
 use super::retry::RetryOutcome;
+use super::waiting::{Denied, channel_of};
 use super::watchdog::Watchdog;
-use super::{RedisDefect, RedisSettings};
+use super::{Keys, RedisSettings, WaitBy};
 use crate::stores::Purpose;
-use crate::stores::kv::{Answer, CleanUp, Command, Entry, KeyValue, Pace, PubSub, Silence};
+use crate::stores::kv::{Answer, Command, Entry, KeyValue, PubSub, Script, Silence};
 use fencepost_lock::{
     AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, ReentryResult, Released, Reply, Status,
 };
-use fencepost_model::{Mono, Refusal, Span, StoreValue};
+use fencepost_model::{Mono, Refusal, Token};
 use std::cell::Cell;
-use std::future::Future;
 use std::rc::Rc;
 use std::sync::Arc;
-
-/// The lock on one server: a key with a fresh random value and an expiry.
-///
-/// Source: the page of the `SET` command, and the Redis page on distributed locks for a single
-/// instance. The deadline counts from before the command was sent, so that a slow answer shortens
-/// it, and allows for clocks that run at different rates. Background renewal can imitate the
-/// watchdogs of client libraries.
-#[derive(Clone)]
-pub struct RedisLock<E, P> {
-    pub(super) env: E,
-    pub(super) store: P,
-    pub(super) settings: Rc<RedisSettings>,
-    /// A hook that rewrites each command before it is sent. Semaphores, read-write locks and some defects use
-    /// it to replace the mutex's commands.
-    #[cfg(feature = "simulator")]
-    pub(super) rewrite: Option<Rc<dyn Fn(Command) -> Command>>,
-    /// `None` unless a defect needs this state.
-    #[cfg(feature = "simulator")]
-    pub(super) leftovers: Option<Rc<Leftovers>>,
-    pub(super) silence: Rc<Silence>,
-    /// Whether the `spare-connections` have been opened.
-    pub(super) has_spares: Rc<Cell<bool>>,
-    /// Whether the script for renewals has been loaded, with `loads-script`.
-    has_script: Rc<Cell<bool>>,
-}
-
-/// The data that a client needs to extend and release a tenure.
-pub struct RedisProof<E: Env> {
-    pub(super) held: Rc<TenureState>,
-    /// When the last unanswered acquire request was sent. It may still reach the store. `None` if all
-    /// requests were answered.
-    last_unanswered: Option<Mono>,
-    watchdog: Option<Watchdog<E>>,
-}
-
-/// The reason why an attempt was not granted.
-#[derive(Clone, Copy)]
-pub(super) struct Denied {
-    /// `None` if the store did not answer.
-    pub refusal: Option<Refusal>,
-    /// Remaining lifetime of the existing key, if the store reported it.
-    pub remaining_ttl: Option<Span>,
-}
-
-impl From<Refusal> for Denied {
-    fn from(refusal: Refusal) -> Denied {
-        Denied { refusal: Some(refusal), remaining_ttl: None }
-    }
-}
-
-impl Denied {
-    /// Returns the refusal to report for this attempt; `before` is that of the previous attempts. A time-out
-    /// takes precedence over `Held`, because the attempt that timed out may have set the key itself.
-    pub fn after(self, before: Option<Refusal>) -> Option<Refusal> {
-        match (self.refusal, before) {
-            // The existing key may be left over from an earlier attempt of ours.
-            (Some(Refusal::Held), None | Some(Refusal::TimedOut)) => Some(Refusal::TimedOut),
-            (Some(Refusal::Unreachable), None | Some(Refusal::TimedOut)) => before,
-            (refusal, _) => refusal,
-        }
-    }
-}
-
-/// State of a tenure that the lock shares with its background tasks.
-pub(super) struct TenureState {
-    pub entry: Entry,
-    /// End of the lease as far as this client knows, even if the owner is told no deadline.
-    pub until: Cell<Mono>,
-    /// The re-entrant hold count; close to `IN_DOUBT` if the real count is unknown.
-    pub holds: Cell<u32>,
-}
-
-/// A guard for an acquire in flight. If dropped before the outcome is known, it deletes the lock's key in the
-/// background. It is cheaper than a [`CleanUp`], which it creates only in that rare case.
-struct Unsettled<'a, E: Env, P: KeyValue> {
-    lock: &'a RedisLock<E, P>,
-    entry: &'a Entry,
-    /// When the acquire command was last sent. Until it is answered, it may still set the lock's key.
-    sent_at: Mono,
-    /// The port's count of commands before the acquire; `None` if the key is known to be set.
-    sent_before: Option<u64>,
-    /// Takes over the clean-up, if further attempts will write the same value.
-    reused: Option<&'a ReusedValue<'a, E, P>>,
-}
-
-/// The value that all attempts of an acquire share with `reuse-value`. Their background clean-up waits until this
-/// is dropped.
-pub(super) struct ReusedValue<'a, E: Env, P: KeyValue> {
-    lock: &'a RedisLock<E, P>,
-    entry: Entry,
-    /// When the last failed attempt that may have set the key was sent.
-    unsettled: Cell<Option<Mono>>,
-}
-
-impl<E: Env, P: KeyValue> ReusedValue<'_, E, P> {
-    /// Releases a failed attempt once, unless the caller's time is up. After a time-out, the release may still arrive.
-    pub async fn release(&self, ask: &AcquireRequest) {
-        if self.lock.env.mono() < ask.wait_until {
-            self.lock.send(Purpose::Release, self.entry.release(&self.lock.settings)).await;
-        }
-    }
-}
-
-impl<E: Env, P: KeyValue> Drop for ReusedValue<'_, E, P> {
-    fn drop(&mut self) {
-        if let Some(sent_at) = self.unsettled.get() {
-            drop(Unsettled { lock: self.lock, entry: &self.entry, sent_at, sent_before: None, reused: None });
-        }
-    }
-}
-
-impl<E: Env, P: KeyValue> Unsettled<'_, E, P> {
-    fn settled(self) {
-        std::mem::forget(self);
-    }
-}
-
-impl<E: Env, P: KeyValue> Drop for Unsettled<'_, E, P> {
-    #[cold]
-    fn drop(&mut self) {
-        if let Some(reused) = self.reused {
-            return reused.unsettled.set(Some(self.sent_at));
-        }
-        let RedisLock { env, store, settings, .. } = self.lock;
-        let timeout = settings.command_timeout;
-        // Scale the retry interval with the lease, so that a day-long lease is not retried twice a second.
-        let slowest = timeout.max(Span(settings.ttl.0 / 1_000));
-        let pace = Pace { timeout, slowest, lease: settings.ttl };
-        let clean_up = CleanUp::of(env, store, self.entry.release(settings), self.sent_at, pace);
-        let clean_up = clean_up.only_if_sent(self.sent_before);
-        drop(if commands::sets_expiry(settings) { clean_up } else { clean_up.without_expiry() });
-    }
-}
-
-impl<E: Env, P: KeyValue> RedisLock<E, P> {
-    pub fn new(env: E, store: P, settings: RedisSettings) -> RedisLock<E, P> {
-        RedisLock {
-            #[cfg(feature = "simulator")]
-            rewrite: settings
-                .has(RedisDefect::IdentityByThreadId)
-                .then(|| super::defective::as_current_thread(env.clone())),
-            #[cfg(feature = "simulator")]
-            leftovers: (settings.has(RedisDefect::LateReplyMisread)
-                || settings.has(RedisDefect::StaleWatchdogEntry))
-            .then(Rc::default),
-            env,
-            store,
-            settings: Rc::new(settings),
-            silence: Rc::default(),
-            has_spares: Rc::default(),
-            has_script: Rc::default(),
-        }
-    }
-
-    /// Sends a command once and waits for its answer for up to `command_timeout`.
-    #[inline(always)]
-    pub(super) fn send(&self, purpose: Purpose, command: Command) -> impl Future<Output = Reply<Answer>> {
-        let until = self.env.mono() + self.settings.command_timeout;
-        #[cfg(feature = "simulator")]
-        let command = match &self.rewrite {
-            Some(rewrite) => rewrite(command),
-            None => command,
-        };
-        self.store.run(purpose, command, until)
-    }
-
-    /// Returns a unique value for the lock's key, unless an enabled defect overrides it.
-    #[inline(always)]
-    fn fresh_value(&self) -> StoreValue {
-        if self.settings.has(RedisDefect::ConstantOwnerToken) {
-            return StoreValue::Opaque(1);
-        }
-        #[cfg(feature = "simulator")]
-        if self.settings.has(RedisDefect::WallClockExpiry) {
-            return self.end_by_wall_clock();
-        }
-        StoreValue::Opaque(self.env.holder_id())
-    }
-
-    /// Draws the value for all attempts of an acquire; `None` if each has its own.
-    pub(super) fn reused_value(&self, key: &Arc<str>) -> Option<Box<ReusedValue<'_, E, P>>> {
-        self.settings.reuse_value.then(|| {
-            let entry = Entry { key: key.clone(), value: self.fresh_value() };
-            Box::new(ReusedValue { lock: self, entry, unsettled: Cell::new(None) })
-        })
-    }
-
-    fn deadline(&self, until: Mono) -> Option<Mono> {
-        (self.settings.expiry && self.settings.deadline).then_some(until)
-    }
-
-    /// Makes one attempt, with a fresh random value: the clean-up of a failed attempt must not delete the key
-    /// that the next one sets. Returns an error if somebody else has the lock, the store cannot be reached,
-    /// or the answer came too late or not at all. `reused` replaces the fresh value.
-    pub(super) async fn try_acquire(
-        &self,
-        key: &Arc<str>,
-        reused: Option<&ReusedValue<'_, E, P>>,
-    ) -> Result<Grant<RedisProof<E>>, Denied> {
-        if self.silence.is_long(self.settings.ttl)
-            && Silence::goes_on(&self.store, key, self.env.mono() + self.settings.command_timeout).await
-        {
-            return Err(Refusal::Unreachable.into());
-        }
-        let value = reused.map_or_else(|| self.fresh_value(), |reused| reused.entry.value);
-        let entry = Entry { key: key.clone(), value };
-        let sent_at = self.env.mono();
-        let mut clean_up =
-            Unsettled { lock: self, entry: &entry, sent_at, sent_before: self.store.commands_sent(), reused };
-        let (reply, last_unanswered) = 'sent: {
-            #[cfg(feature = "simulator")]
-            if self.settings.has(RedisDefect::SetnxThenExpire) {
-                break 'sent (Box::pin(self.set_then_expire(&entry)).await, None);
-            } else if self.settings.has(RedisDefect::WallClockExpiry) {
-                break 'sent (Box::pin(self.set_by_wall_clock(&entry)).await, None);
-            }
-            let command = |again| match again {
-                false => entry.acquire(&self.settings),
-                true => entry.acquire_retry(&self.settings),
-            };
-            let (retries, sent_again) =
-                (self.settings.acquire_retries(), || clean_up.sent_at = self.env.mono());
-            let outcome = self.send_with_retry(Purpose::Acquire, retries, command, sent_again).await;
-            (outcome.reply, outcome.last_unanswered)
-        };
-        self.silence.note(self.settings.clean_up && matches!(reply, Reply::Unknown));
-        match reply {
-            Reply::Done(Answer::Nil | Answer::TimeToLive(_)) if last_unanswered.is_some() => {
-                Err(Refusal::TimedOut.into())
-            }
-            Reply::Done(Answer::Nil) => {
-                clean_up.settled();
-                Err(Refusal::Held.into())
-            }
-            Reply::Done(Answer::TimeToLive(rest)) => {
-                clean_up.settled();
-                Err(Denied { refusal: Some(Refusal::Held), remaining_ttl: rest })
-            }
-            // Too few replicas have the key, so treat the acquire as failed. The clean-up deletes the key.
-            Reply::Done(Answer::TooFewCopies) => Err(Refusal::TimedOut.into()),
-            Reply::Done(answer @ (Answer::Ok | Answer::Integer(_))) => {
-                let counts_from =
-                    if self.settings.has(RedisDefect::TtlFromResponse) { self.env.mono() } else { sent_at };
-                let until = counts_from + self.settings.validity();
-                let passes_on = self.settings.late_grant || self.settings.has(RedisDefect::ExpiredOnArrival);
-                if self.settings.expiry && !passes_on && self.env.mono() >= until {
-                    // The answer took as long as the lease, so the grant is already worthless.
-                    return Err(Refusal::TimedOut.into());
-                }
-                clean_up.settled();
-                let earlier = reused.and_then(|reused| reused.unsettled.take());
-                Ok(self.grant(entry, &answer, until, last_unanswered.or(earlier)))
-            }
-            Reply::Refused => {
-                clean_up.settled();
-                Err(Refusal::Unreachable.into())
-            }
-            Reply::Unknown
-                if !self.settings.clean_up || self.settings.has(RedisDefect::AmbiguousAcquireAbandoned) =>
-            {
-                clean_up.settled();
-                Err(Refusal::TimedOut.into())
-            }
-            Reply::Unknown | Reply::Done(_) => Err(Denied { refusal: None, remaining_ttl: None }),
-        }
-    }
-
-    fn grant(
-        &self,
-        entry: Entry,
-        answer: &Answer,
-        until: Mono,
-        last_unanswered: Option<Mono>,
-    ) -> Grant<RedisProof<E>> {
-        let held = Rc::new(TenureState { entry, until: Cell::new(until), holds: Cell::new(1) });
-        let lease = Lease::until(self.deadline(until));
-        let renews = self.settings.expiry && self.settings.renew.is_some();
-        #[cfg(feature = "simulator")]
-        let renews = renews && !self.has_stale_watchdog(&held.entry);
-        let watchdog = renews.then(|| Watchdog::start(self, &held, &lease));
-        let token = commands::token(answer, &self.settings);
-        Grant::new(RedisProof { held, last_unanswered, watchdog }, lease, token)
-    }
-
-    /// Extends the lease to a full `ttl` from now.
-    pub(super) async fn extend_lease(&self, held: &TenureState) -> Extended {
-        if self.settings.loads_script && self.settings.renew.is_some() && !self.has_script.get() {
-            for _ in 0..self.settings.script_requests() {
-                // A read stands in for each of these requests, which change no key either.
-                let load = |_| Command::Get { key: held.entry.key.clone() };
-                let loaded =
-                    self.send_with_retry(Purpose::Extend, self.settings.command_retries, load, || ());
-                if !matches!(Box::pin(loaded).await.reply, Reply::Done(_)) {
-                    return Extended::Unreachable;
-                }
-            }
-            self.has_script.set(true);
-        }
-        let command = |_| held.entry.extend(&self.settings);
-        let RetryOutcome { reply, sent_at, .. } =
-            self.send_with_retry(Purpose::Extend, self.settings.command_retries, command, || ()).await;
-        match reply {
-            Reply::Done(answer) if commands::was_extended(&answer, &self.settings) => {
-                let until = sent_at + self.settings.validity();
-                held.until.set(until);
-                Extended::Until(self.deadline(until))
-            }
-            // The primary extended the key, but it may expire earlier on a promoted replica.
-            Reply::Done(Answer::TooFewCopies) => Extended::Unknown,
-            Reply::Done(_) => Extended::NotHeld,
-            Reply::Refused => Extended::Unreachable,
-            Reply::Unknown => Extended::Unknown,
-        }
-    }
-}
 
 impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
     type Proof = RedisProof<E>;
 
-    fn acquire(&self, ask: AcquireRequest) -> impl Future<Output = Acquired<RedisProof<E>>> {
-        self.take(ask, self.settings.has(RedisDefect::WatchdogOutlivesUnlock))
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
+        if self.settings.acquires_like_a_library() {
+            // The box keeps this function's future small. It is moved on every acquire.
+            return Box::pin(self.acquire_like_a_library(ask)).await;
+        }
+        let mut refusal = Some(Refusal::Held);
+        loop {
+            refusal = match self.try_acquire(&ask.name, None).await {
+                Ok(grant) => return Acquired::Granted(grant),
+                Err(denied) => denied.after(refusal),
+            };
+            if self.env.mono() >= ask.wait_until {
+                return refusal.map_or(Acquired::Unknown, Acquired::Refused);
+            }
+            self.pause(&ask).await;
+        }
     }
 
     async fn extend(&self, proof: &RedisProof<E>) -> Extended {
-        if !self.settings.expiry || self.settings.has(RedisDefect::WallClockExpiry) {
-            return Extended::Unreachable; // The key has no expiry to extend.
+        if !self.settings.expires_at_server() {
+            return Extended::Unreachable;
         }
         self.extend_lease(&proof.held).await
     }
 
-    async fn enter(&self, proof: &RedisProof<E>) -> ReentryResult {
-        self.count(&proof.held, 1).await
-    }
-
-    async fn leave(&self, proof: &RedisProof<E>) -> ReentryResult {
-        self.count(&proof.held, -1).await
-    }
-
     async fn release(&self, proof: &RedisProof<E>) -> Released {
         proof.watchdog.iter().for_each(Watchdog::stop);
-        let entry = &proof.held.entry;
-        let sent_at = proof.last_unanswered.unwrap_or(self.env.mono());
-        let clean_up = Unsettled { lock: self, entry, sent_at, sent_before: None, reused: None };
-        let (reply, last_unanswered) = 'sent: {
-            #[cfg(feature = "simulator")]
-            if self.settings.has(RedisDefect::GetThenDelRelease) {
-                break 'sent (Box::pin(self.get_then_delete(entry)).await, None);
-            }
-            let (holds, retries) = (proof.held.holds.get(), self.settings.command_retries);
-            let command = |_| entry.give_back(holds, &self.settings);
-            let outcome = self.send_with_retry(Purpose::Release, retries, command, || ()).await;
-            (outcome.reply, outcome.last_unanswered)
+        let clean_up = Unsettled::of_release(self, proof);
+        let (entry, holds) = (&proof.held.entry, proof.held.holds.get());
+        // This is `Entry::release` below, unless the lock is re-entrant or imitates a library's plain `DEL`.
+        let delete_if_ours = |_| entry.give_back(holds, &self.settings);
+        let retries = self.settings.command_retries;
+        let RetryOutcome { reply, last_unanswered, .. } =
+            self.send_with_retry(Purpose::Release, entry, retries, delete_if_ours, || ()).await;
+        let answer = match reply {
+            Reply::Done(answer) => answer,
+            Reply::Refused => return Released::Unreachable,
+            Reply::Unknown => return Released::Unknown,
         };
-        match reply {
-            Reply::Done(answer) => {
-                if proof.last_unanswered.is_none() {
-                    clean_up.settled();
-                }
-                match commands::was_released(&answer, &self.settings) {
-                    true => Released::Released,
-                    // The key is gone, but it is unknown whether our earlier, unanswered request deleted it.
-                    false if last_unanswered.is_some() => Released::Unknown,
-                    false => Released::NotHeld,
-                }
-            }
-            Reply::Refused => Released::Unreachable,
-            Reply::Unknown => Released::Unknown,
+        // The clean-up goes on if a copy of the acquire may still arrive, and set the key again.
+        if proof.last_unanswered.is_none() {
+            clean_up.settled();
+        }
+        match answer {
+            Answer::Integer(1) => Released::Released,
+            // A re-entrant lock answers with the number of holds that are left.
+            Answer::Integer(_) if self.settings.reentrant => Released::Released,
+            // The key is gone, but it is unknown whether our earlier, unanswered request deleted it.
+            _ if last_unanswered.is_some() => Released::Unknown,
+            _ => Released::NotHeld,
         }
     }
 
@@ -395,4 +95,212 @@ impl<E: Env, P: PubSub> Lock for RedisLock<E, P> {
             Reply::Refused | Reply::Unknown => Status::Unknown,
         }
     }
+
+    async fn enter(&self, proof: &RedisProof<E>) -> ReentryResult {
+        self.count(&proof.held, 1).await
+    }
+
+    async fn leave(&self, proof: &RedisProof<E>) -> ReentryResult {
+        self.count(&proof.held, -1).await
+    }
+}
+
+impl<E: Env, P: KeyValue> RedisLock<E, P> {
+    /// Makes one attempt. Its value is fresh, unless a library passes `reused`: the clean-up of a failed attempt
+    /// must not delete the key that the next one sets. Leaving without `settled` starts that clean-up.
+    pub(super) async fn try_acquire(
+        &self,
+        key: &Arc<str>,
+        reused: Option<&ReusedValue<'_, E, P>>,
+    ) -> Result<Grant<RedisProof<E>>, Denied> {
+        // A server that has long been silent has to answer a read first, so that clean-ups do not pile up.
+        if self.silence.is_long(self.settings.ttl)
+            && Silence::goes_on(&self.store, key, self.env.mono() + self.settings.command_timeout).await
+        {
+            return Err(Refusal::Unreachable.into());
+        }
+        let value = reused.map_or_else(|| self.fresh_value(), ReusedValue::value);
+        let entry = Entry { key: key.clone(), value };
+        let sent_at = self.env.mono();
+        let mut clean_up = Unsettled::of_acquire(self, &entry, sent_at, reused.map(ReusedValue::unsettled));
+        let set_if_absent = |may_be_set| match may_be_set {
+            false => entry.acquire(&self.settings),
+            true => entry.acquire_retry(&self.settings),
+        };
+        let retries = self.settings.acquire_retries();
+        let RetryOutcome { reply, last_unanswered, .. } = self
+            .send_with_retry(Purpose::Acquire, &entry, retries, set_if_absent, || clean_up.sent_again())
+            .await;
+        self.silence.note(self.settings.clean_up && matches!(reply, Reply::Unknown));
+        match reply {
+            Reply::Done(answer @ (Answer::Ok | Answer::Integer(_))) => {
+                let until = self.lease_start(sent_at) + self.settings.validity();
+                if self.settings.refuses_late_grants() && self.env.mono() >= until {
+                    return Err(Refusal::TimedOut.into());
+                }
+                let of_earlier_attempts = clean_up.granted();
+                Ok(self.grant(entry, &answer, until, last_unanswered.or(of_earlier_attempts)))
+            }
+            // The key exists, but an unanswered copy of our command may still set it later.
+            Reply::Done(Answer::Nil | Answer::TimeToLive(_)) if last_unanswered.is_some() => {
+                Err(Refusal::TimedOut.into())
+            }
+            Reply::Done(Answer::Nil) => {
+                clean_up.settled();
+                Err(Refusal::Held.into())
+            }
+            Reply::Done(Answer::TimeToLive(remaining_ttl)) => {
+                clean_up.settled();
+                Err(Denied { refusal: Some(Refusal::Held), remaining_ttl })
+            }
+            // The key is set, but too few replicas have it.
+            Reply::Done(Answer::TooFewCopies) => Err(Refusal::TimedOut.into()),
+            Reply::Refused => {
+                clean_up.settled();
+                Err(Refusal::Unreachable.into())
+            }
+            Reply::Unknown if !self.settings.undoes_unanswered_acquires() => {
+                clean_up.settled();
+                Err(Refusal::TimedOut.into())
+            }
+            Reply::Unknown | Reply::Done(_) => Err(Denied { refusal: None, remaining_ttl: None }),
+        }
+    }
+
+    /// Builds the grant of a successful attempt, and starts its renewal.
+    fn grant(
+        &self,
+        entry: Entry,
+        answer: &Answer,
+        until: Mono,
+        last_unanswered: Option<Mono>,
+    ) -> Grant<RedisProof<E>> {
+        let held = Rc::new(TenureState { entry, until: Cell::new(until), holds: Cell::new(1) });
+        let lease = Lease::until(self.deadline(until));
+        let watchdog = self.renews(&held.entry).then(|| Watchdog::start(self, &held, &lease));
+        let token = match answer {
+            Answer::Integer(count) if self.settings.fencing => Some(Token(*count as u64)),
+            _ => None,
+        };
+        Grant::new(RedisProof { held, last_unanswered, watchdog }, lease, token)
+    }
+
+    /// Extends the lease to a full `ttl` from now.
+    pub(super) async fn extend_lease(&self, held: &TenureState) -> Extended {
+        let entry = &held.entry;
+        if self.lacks_script() && !Box::pin(self.load_script(entry)).await {
+            return Extended::Unreachable;
+        }
+        let expire_if_ours = |_| entry.extend(&self.settings);
+        let retries = self.settings.command_retries;
+        let RetryOutcome { reply, sent_at, .. } =
+            self.send_with_retry(Purpose::Extend, entry, retries, expire_if_ours, || ()).await;
+        match reply {
+            Reply::Done(Answer::Integer(1) | Answer::Ok) => {
+                let until = sent_at + self.settings.validity();
+                held.until.set(until);
+                Extended::Until(self.deadline(until))
+            }
+            // The primary extended the key, but it may expire earlier on a promoted replica.
+            Reply::Done(Answer::TooFewCopies) => Extended::Unknown,
+            Reply::Done(_) => Extended::NotHeld,
+            Reply::Refused => Extended::Unreachable,
+            Reply::Unknown => Extended::Unknown,
+        }
+    }
+
+    /// The deadline that the owner is told; `None` if the key does not expire, or the library does not tell.
+    fn deadline(&self, until: Mono) -> Option<Mono> {
+        (self.settings.expiry && self.settings.deadline).then_some(until)
+    }
+}
+
+/// The three commands. The Lua text of each script is in `stores/kv/script_texts.rs`.
+impl Entry {
+    /// `SET key value NX PX ttl`. With `fencing`, a script does the same, and increments the counter of tokens.
+    #[inline(always)]
+    pub(super) fn acquire(&self, settings: &RedisSettings) -> Command {
+        if settings.asks_for_remaining_ttl() {
+            return self.acquire_retry(settings);
+        }
+        let (key, value) = (self.key.clone(), self.value);
+        let lives = settings.sets_expiry().then(|| settings.sent_ttl());
+        match self.counter(settings) {
+            None => Command::SetIfAbsent { key, value, lives },
+            Some(counter) => Command::Eval(Script::SetIfAbsentAndCount { key, value, lives, counter }),
+        }
+    }
+
+    /// `if GET key == value then PEXPIRE key ttl`.
+    fn extend(&self, settings: &RedisSettings) -> Command {
+        let (key, value) = (self.key.clone(), self.value);
+        Command::Eval(Script::ExpireIfEqual { key, value, lives: settings.sent_ttl() })
+    }
+
+    /// `if GET key == value then DEL key`. If waiters listen for releases, the script also publishes a message.
+    pub(super) fn release(&self, settings: &RedisSettings) -> Command {
+        let (key, value) = (self.key.clone(), self.value);
+        Command::Eval(match settings.wait_by {
+            WaitBy::Polling => Script::DeleteIfEqual { key, value },
+            WaitBy::Notice => Script::DeleteIfEqualAndPublish { key, value, channel: channel_of(&self.key) },
+        })
+    }
+
+    /// The key of the counter for fencing tokens; `None` if there are no tokens.
+    #[inline]
+    pub(super) fn counter(&self, settings: &RedisSettings) -> Option<Arc<str>> {
+        settings.fencing.then(|| Keys::SHIPPED.counter_of(&self.key))
+    }
+}
+
+/// The lock on one Redis: `SET key value NX PX ttl` takes it, and scripts that compare the random value extend and
+/// release it. Its settings can imitate client libraries.
+#[derive(Clone)]
+pub struct RedisLock<E, P> {
+    pub(super) env: E,
+    pub(super) store: P,
+    pub(super) settings: Rc<RedisSettings>,
+    /// A hook that rewrites each command before it is sent. Semaphores, read-write locks and some defects use
+    /// it to replace the mutex's commands.
+    pub(super) rewrite: Option<Rc<dyn Fn(Command) -> Command>>,
+    /// `None` unless a defect needs this state.
+    pub(super) leftovers: Option<Rc<Leftovers>>,
+    silence: Rc<Silence>,
+    /// Whether the `spare-connections` have been opened.
+    pub(super) has_spares: Rc<Cell<bool>>,
+    /// Whether the script for renewals has been loaded, with `loads-script`.
+    pub(super) has_script: Rc<Cell<bool>>,
+}
+
+impl<E: Env, P: KeyValue> RedisLock<E, P> {
+    pub fn new(env: E, store: P, settings: RedisSettings) -> RedisLock<E, P> {
+        RedisLock {
+            rewrite: defective::rewrite(&env, &settings),
+            leftovers: Leftovers::of(&settings),
+            env,
+            store,
+            settings: Rc::new(settings),
+            silence: Rc::default(),
+            has_spares: Rc::default(),
+            has_script: Rc::default(),
+        }
+    }
+}
+
+/// The data that a client needs to extend and release a tenure.
+pub struct RedisProof<E: Env> {
+    pub(super) held: Rc<TenureState>,
+    /// When the last unanswered acquire request was sent. It may still reach the store. `None` if all
+    /// requests were answered.
+    pub(super) last_unanswered: Option<Mono>,
+    watchdog: Option<Watchdog<E>>,
+}
+
+/// State of a tenure that the lock shares with its background tasks.
+pub(super) struct TenureState {
+    pub entry: Entry,
+    /// End of the lease as far as this client knows, even if the owner is told no deadline.
+    pub until: Cell<Mono>,
+    /// The re-entrant hold count; close to `IN_DOUBT` if the real count is unknown.
+    pub holds: Cell<u32>,
 }

@@ -3,13 +3,13 @@
 
 #[cfg(feature = "simulator")]
 pub(crate) mod claims;
-mod commands;
-#[cfg(feature = "simulator")]
+mod clean_up;
 mod defective;
 mod defects;
 #[cfg(feature = "simulator")]
 mod descriptor;
 mod keys;
+mod library;
 mod lock;
 #[cfg(feature = "simulator")]
 pub(crate) mod projection;

@@ -1,8 +1,8 @@
-//! Retries of commands whose outcome is unknown.
+//! Sends commands, and retries those whose outcome is unknown.
 
-use super::{RedisDefect, RedisLock};
+use super::{RedisLock, RedisSettings, WaitBy};
 use crate::stores::Purpose;
-use crate::stores::kv::{Answer, Command, KeyValue};
+use crate::stores::kv::{Answer, Command, Entry, KeyValue, Script};
 use fencepost_lock::{Env, Reply};
 use fencepost_model::{Mono, Span};
 
@@ -17,19 +17,34 @@ pub(super) struct RetryOutcome {
 }
 
 impl<E: Env, P: KeyValue> RedisLock<E, P> {
+    /// Sends a command once and waits for its answer for up to `command_timeout`.
+    #[inline(always)]
+    pub(super) fn send(&self, purpose: Purpose, command: Command) -> impl Future<Output = Reply<Answer>> {
+        let until = self.env.mono() + self.settings.command_timeout;
+        let command = match &self.rewrite {
+            Some(rewrite) => rewrite(command),
+            None => command,
+        };
+        self.store.run(purpose, command, until)
+    }
+
     /// Sends a command, and retries it up to `retries` times while it is unanswered. The closure `command`
     /// builds each try; its argument says whether an earlier try may have been executed. `again` is called
     /// before each retry.
     ///
-    /// Any try may reach the store late, so this is only safe for commands that contain the tenure's unique
-    /// value.
+    /// Any try may reach the store late, so this is only safe for commands that contain the unique value of
+    /// `entry`.
     pub(super) async fn send_with_retry(
         &self,
         purpose: Purpose,
+        entry: &Entry,
         retries: u64,
         command: impl Fn(bool) -> Command,
         mut again: impl FnMut(),
     ) -> RetryOutcome {
+        if self.settings.splits_command(purpose) {
+            return Box::pin(self.send_split(purpose, entry)).await;
+        }
         let mut last_unanswered = None;
         let mut sent_at = self.env.mono();
         for copy in 0..retries.saturating_add(1) {
@@ -42,14 +57,9 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
                 sent_at = self.env.mono();
             }
             let command = command(last_unanswered.is_some());
-            let reply = 'sent: {
-                #[cfg(feature = "simulator")]
-                if let Some(leftovers) = &self.leftovers
-                    && self.settings.has(RedisDefect::LateReplyMisread)
-                {
-                    break 'sent Box::pin(self.send_on_reused_connection(leftovers, purpose, command)).await;
-                }
-                self.send(purpose, command).await
+            let reply = match self.settings.defects.is_any_planted() {
+                false => self.send(purpose, command).await,
+                true => Box::pin(self.send_with_defects(purpose, command)).await,
             };
             match reply {
                 reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered },
@@ -62,5 +72,18 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         }
         let reply = if last_unanswered.is_some() { Reply::Unknown } else { Reply::Refused };
         RetryOutcome { reply, sent_at, last_unanswered }
+    }
+}
+
+impl Entry {
+    /// Sets the key if it does not exist. Also succeeds if an earlier try of this command set it.
+    pub(super) fn acquire_retry(&self, settings: &RedisSettings) -> Command {
+        let (key, value) = (self.key.clone(), self.value);
+        let lives = settings.expiry.then(|| settings.sent_ttl());
+        let counter = self.counter(settings);
+        Command::Eval(match settings.wait_by {
+            WaitBy::Polling => Script::SetIfAbsentOrEqual { key, value, lives, counter },
+            WaitBy::Notice => Script::SetOrReturnTtl { key, value, lives, counter },
+        })
     }
 }

@@ -2,11 +2,17 @@
 
 use super::lock::TenureState;
 use super::{FailedRenewal, RedisDefect, RedisLock};
-use crate::stores::Purpose;
-use crate::stores::kv::{Command, KeyValue};
+use crate::stores::kv::{Entry, KeyValue};
 use fencepost_lock::{Env, Extended, Lease, TaskHandle, race};
 use fencepost_model::{Mono, Span};
 use std::rc::Rc;
+
+impl<E: Env, P: KeyValue> RedisLock<E, P> {
+    /// Whether a new tenure gets a watchdog.
+    pub(super) fn renews(&self, entry: &Entry) -> bool {
+        self.settings.expiry && self.settings.renew.is_some() && !self.has_stale_watchdog(entry)
+    }
+}
 
 /// The task that renews one tenure. It stops when the tenure is released and when the guard is
 /// dropped.
@@ -18,9 +24,7 @@ pub(super) struct Watchdog<E: Env> {
 
 impl<E: Env> Watchdog<E> {
     pub fn start<P: KeyValue>(lock: &RedisLock<E, P>, held: &Rc<TenureState>, lease: &Lease) -> Watchdog<E> {
-        if lock.settings.spare_connections > 0 && !lock.has_spares.replace(true) {
-            open_spares(lock, held);
-        }
+        lock.open_spares(&held.entry);
         let ends = lock.settings.max_hold.map(|limit| lock.env.mono() + limit);
         let renewal = Renewal { lock: lock.clone(), ends, held: held.clone(), lease: lease.clone() };
         let tied = !lock.settings.has(RedisDefect::WatchdogOutlivesUnlock);
@@ -37,16 +41,6 @@ impl<E: Env> Drop for Watchdog<E> {
         if self.stops_on_drop {
             self.stop();
         }
-    }
-}
-
-/// Fills the client's pool: reads that are sent at the same time each need a connection.
-fn open_spares<E: Env, P: KeyValue>(lock: &RedisLock<E, P>, held: &TenureState) {
-    for _ in 0..=lock.settings.spare_connections {
-        let (reader, key) = (lock.clone(), held.entry.key.clone());
-        lock.env.spawn(async move {
-            reader.send(Purpose::Status, Command::Get { key }).await;
-        });
     }
 }
 
@@ -145,7 +139,6 @@ impl<E: Env, P: KeyValue> Renewal<E, P> {
             }
             Extended::NotHeld => RenewalResult::Gone,
             Extended::Unreachable | Extended::Unknown => {
-                #[cfg(feature = "simulator")]
                 self.lock.note_failed_renewal(&self.held.entry);
                 RenewalResult::Failed
             }
