@@ -4,10 +4,13 @@
 mod broadcast;
 #[cfg(feature = "simulator")]
 mod claims;
+mod defective;
 mod defects;
 #[cfg(feature = "simulator")]
 mod descriptor;
+mod library;
 mod lock;
+mod node;
 #[cfg(feature = "simulator")]
 mod projection;
 mod settings;

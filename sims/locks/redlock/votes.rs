@@ -2,7 +2,8 @@
 
 use super::{RedlockDefect, RedlockSettings};
 use crate::stores::kv::Answer;
-use fencepost_lock::Reply;
+use fencepost_lock::{Acquired, Reply};
+use fencepost_model::Refusal;
 
 /// The answer of one node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,6 +61,17 @@ impl VoteCount {
         }
         let quorum = settings.quorum() - u64::from(settings.has(RedlockDefect::MajorityOffByOne));
         self.yes >= quorum
+    }
+
+    /// The answer to a caller whose last attempt has failed with these votes.
+    pub fn refusal<P>(&self, settings: &RedlockSettings) -> Acquired<P> {
+        if self.is_unreachable(settings) {
+            Acquired::Refused(Refusal::Unreachable)
+        } else if self.may_be_majority(settings) {
+            Acquired::Unknown
+        } else {
+            Acquired::Refused(Refusal::NoMajority)
+        }
     }
 
     pub const fn is_majority(&self, settings: &RedlockSettings) -> bool {
