@@ -1,9 +1,9 @@
-//! Replacements for parts of the algorithm, used when certain defects are switched on.
+//! The planted bugs: first the steps that they change, then the code that replaces those steps.
 
-use super::PaxosLock;
 use super::lock::{PaxosProof, status_of};
 use super::proposal::ProposalHistory;
-use super::round::Failure;
+use super::round::{Failure, LatestPrepares};
+use super::{PaxosDefect, PaxosLock, PaxosSettings};
 use crate::shared::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{RegisterAnswer, RegisterRequest, Registers};
@@ -11,11 +11,38 @@ use fencepost_lock::{Env, Grant, Reply, Status};
 use std::rc::Rc;
 use std::sync::Arc;
 
+impl<E: Env, P: Registers> PaxosLock<E, P> {
+    /// Makes one attempt with `try_acquire`.
+    pub(super) async fn attempt(
+        &self,
+        proposals: &Rc<ProposalHistory>,
+        clean_up: &mut Option<UndoOnDrop>,
+    ) -> Result<Grant<PaxosProof>, Failure> {
+        if self.settings.has(PaxosDefect::AdoptsNothing) {
+            return Box::pin(self.try_without_adopting(proposals, clean_up)).await;
+        }
+        self.try_acquire(proposals, clean_up).await
+    }
+
+    /// Asks a majority who holds the lock.
+    pub(super) async fn read_status(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> Status {
+        if self.settings.has(PaxosDefect::OwnershipReadOneNode) {
+            return self.status_of_one_node(name, proof).await;
+        }
+        self.status_of_majority(name, proof).await
+    }
+}
+
+/// The state of the defect `stale-promise-counted`; `None` without it.
+pub(super) fn latest_prepares(settings: &PaxosSettings) -> Option<Rc<LatestPrepares>> {
+    settings.has(PaxosDefect::StalePromiseCounted).then(Rc::default)
+}
+
 /// Implements the defect `adopts-nothing`.
 impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// A deliberately buggy acquire. It decides that the lock is free from an earlier read, which may be
     /// stale, and ignores the accepted values that the prepare phase returns.
-    pub(super) async fn try_without_adopting(
+    async fn try_without_adopting(
         &self,
         proposals: &Rc<ProposalHistory>,
         clean_up: &mut Option<UndoOnDrop>,
@@ -30,7 +57,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
 impl<E: Env, P: Registers> PaxosLock<E, P> {
     /// Asks only the first node. If that node knows of no holder or does not answer, the lock
     /// counts as free.
-    pub(super) async fn status_of_one_node(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> Status {
+    async fn status_of_one_node(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> Status {
         let until = self.env.mono() + self.settings.command_timeout;
         let reply = self.nodes[0].run(Purpose::Status, RegisterRequest::Read { key: name }, until).await;
         let content = match reply {

@@ -11,6 +11,7 @@ mod projection;
 mod proposal;
 mod round;
 mod settings;
+mod waiting;
 
 pub use defects::PaxosDefect;
 pub use descriptor::DESCRIPTOR;

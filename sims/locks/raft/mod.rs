@@ -3,11 +3,13 @@
 
 mod claims;
 mod commands;
+mod defective;
 mod defects;
 mod descriptor;
 mod lock;
 mod own_state;
 mod projection;
+mod reentry;
 mod settings;
 mod table;
 
