@@ -1,7 +1,13 @@
-//! `exclusive-belief`: no two owners think at the same time that they hold the lock.
+//! `exclusive-belief`, which is mutual exclusion: no two owners think at the same time that they hold the lock.
 //!
-//! The simulator reports when an owner starts and stops thinking that it holds the lock. It takes the owner's
-//! own clock and its pauses into account.
+//! An owner thinks so from its grant until it releases the lock, learns of its loss, sees its deadline pass, or dies.
+//! The simulator reports both moments, by the owner's own clock. A paused owner sees no deadline, so it keeps
+//! thinking that it holds the lock until it wakes.
+//!
+//! Whenever an owner starts, `overlap.rs` compares it with all others that have not stopped. Two of them are a
+//! violation unless their modes are compatible, as those of two readers are.
+//!
+//! `exclusive_grant.rs` applies the same rule to the service's grants, and `exclusive_effect.rs` checks the data.
 
 use super::{EventSource, Property, overlap};
 use crate::{Findings, LockState, Rules};
@@ -30,6 +36,7 @@ impl Property for ExclusiveBelief {
     }
 }
 
+/// The tenures whose owners now think that they hold the same lock as this one.
 fn believed(state: &LockState, tenure: TenureId) -> &[TenureId] {
     state.tenure(tenure).map_or(&[], |tenure| state.believed(tenure.lock))
 }

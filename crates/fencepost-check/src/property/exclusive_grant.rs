@@ -30,6 +30,7 @@ impl Property for ExclusiveGrant {
     }
 }
 
+/// The tenures that now have a valid grant of the same lock as this one.
 fn granted(state: &LockState, tenure: TenureId) -> &[TenureId] {
     state.tenure(tenure).map_or(&[], |tenure| state.granted(tenure.lock))
 }

@@ -1,9 +1,13 @@
-//! `fencing`: successive tenures have increasing tokens.
+//! `fencing`: each tenure of a lock has a larger token than all tenures that were granted before it.
 //!
-//! A token is reported with the service's grant or with the reply to the owner, and a re-entrant lock may
-//! repeat it. Each is checked once, in the order of the grants, even if its owner learns it late. Attempts
-//! that never won a quorum are ignored. A token may be reissued if its grant was lost before the reply was
-//! sent, because nobody received it.
+//! After the tokens 9, 4 and 6, both 4 and 6 are violations. A tenure also keeps its token: the service's grant, the
+//! reply to the owner and a nested acquire all have to report the same one.
+//!
+//! The rule has three exceptions:
+//!
+//! - An attempt that never won its quorum is no grant, so its token does not count.
+//! - An owner may learn its token late. Tokens are compared in the order of the grants, and not of their reports.
+//! - A token may be issued again if its grant was lost before the reply was sent, because nobody received it.
 
 use super::{EventSource, Property};
 use crate::{Findings, LockState, Rules, Tenure};
@@ -11,11 +15,152 @@ use fencepost_model::{
     ClientEvent, EndReason, Event, EventKind, Evidence, LockId, Outcome, Roster, Slot, TenureEvent, TenureId,
     Token, property_name,
 };
+use std::cmp::Ordering;
 
 /// Checks that the tokens of successive tenures strictly increase.
 #[derive(Clone, Debug, Default)]
 pub struct Fencing {
     marks: Vec<((LockId, Slot), HighWaterMark)>,
+}
+
+impl Property for Fencing {
+    fn name(&self) -> &'static str {
+        property_name::FENCING
+    }
+
+    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
+        rules.features.tokens
+    }
+
+    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
+        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
+    }
+
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        let reported = reported_token(event, state);
+        if let Some((id, Some(token))) = reported {
+            check_token_is_unchanged(id, token, state, findings);
+        }
+        if let EventKind::Tenure(TenureEvent::Gone { tenure, reason: EndReason::NeverPromised, .. }) =
+            event.kind
+        {
+            self.forget(tenure);
+        }
+        // A token can be checked once its tenure has both a token and a rank, in whichever order they come.
+        let newly_ranked = state.changes().ranked.map(|(id, _)| id);
+        for id in reported.map(|(id, _)| id).into_iter().chain(newly_ranked) {
+            if let Some((tenure, new)) = ranked(id, state) {
+                self.check_token_rises(tenure, new, state, findings);
+            }
+        }
+    }
+}
+
+impl Fencing {
+    /// The rule: the token of the newest grant has to exceed the largest one so far.
+    fn check_token_rises(
+        &mut self,
+        tenure: &Tenure,
+        new: RankedToken,
+        state: &LockState,
+        findings: &mut Findings,
+    ) {
+        let place = (tenure.lock, tenure.slot);
+        // Ranks follow the order of the grants only if all grants are seen.
+        if state.rules().has_unseen_grants() {
+            return check_against_all(place, new, state, findings);
+        }
+        let Some((_, mark)) = self.marks.iter_mut().find(|(marked, _)| *marked == place) else {
+            self.marks.push((place, HighWaterMark { newest_rank: new.rank, largest: new, second: None }));
+            return;
+        };
+        match new.rank.cmp(&mark.newest_rank) {
+            Ordering::Greater => {
+                mark.newest_rank = new.rank;
+                if new.token > mark.largest.token {
+                    mark.second = Some(mark.largest);
+                    mark.largest = new;
+                } else {
+                    report(new, mark.largest, state, findings);
+                }
+            }
+            // The newest token is reported again, and has been checked.
+            Ordering::Equal => {}
+            Ordering::Less => check_against_all(place, new, state, findings),
+        }
+    }
+
+    /// Forgets the token of a tenure whose grant was lost before the reply was sent.
+    fn forget(&mut self, tenure: TenureId) {
+        self.marks.retain_mut(|(_, mark)| {
+            if mark.largest.tenure == tenure {
+                let Some(second) = mark.second.take() else { return false };
+                mark.largest = second;
+            }
+            true
+        });
+    }
+}
+
+fn check_token_is_unchanged(id: TenureId, token: Token, state: &LockState, findings: &mut Findings) {
+    let Some(tenure) = state.tenure(id) else { return };
+    if let Some(before_token) = tenure.token.filter(|before| *before != token) {
+        let (lock, owner) = (tenure.lock, tenure.owner());
+        let evidence = Evidence::Token { lock, tenure: id, owner, token, before: id, before_token };
+        findings.violated(state, evidence, &[id]);
+    }
+}
+
+/// Checks a token that was reported out of grant order against all other tokens of the lock. This is slow,
+/// but rare.
+fn check_against_all(place: (LockId, Slot), late: RankedToken, state: &LockState, findings: &mut Findings) {
+    for (id, tenure) in state.tenures() {
+        // A grant whose reply was under way when the store was hidden comes again as a new tenure.
+        let is_unused = state.rules().is_store_hidden && tenure.belief.since.is_none();
+        if (tenure.lock, tenure.slot) != place || id == late.tenure || is_unused {
+            continue;
+        }
+        let Some((_, other)) = ranked(id, state) else { continue };
+        let (older, newer) = if state.is_newer(id, late.tenure) { (late, other) } else { (other, late) };
+        if newer.token <= older.token {
+            report(newer, older, state, findings);
+            return;
+        }
+    }
+}
+
+/// The tenure of a grant, of a reply to the owner or of a nested acquire, with the token that it reports.
+#[inline]
+fn reported_token(event: &Event, state: &LockState) -> Option<(TenureId, Option<Token>)> {
+    match event.kind {
+        EventKind::Tenure(TenureEvent::Granted { tenure, token, .. })
+        | EventKind::Client(ClientEvent::BeliefStarted { tenure, token, .. }) => Some((tenure, token)),
+        EventKind::Client(ClientEvent::Returned {
+            tag,
+            outcome: Outcome::CountedWithToken { token, .. },
+            ..
+        }) => state.tenure_of_guard(tag).map(|tenure| (tenure, Some(token))),
+        _ => None,
+    }
+}
+
+/// `None` until the tenure has won its quorum, and its token is known.
+fn ranked(id: TenureId, state: &LockState) -> Option<(&Tenure, RankedToken)> {
+    let tenure = state.tenure(id)?;
+    Some((tenure, RankedToken { rank: tenure.rank?, tenure: id, token: tenure.token? }))
+}
+
+fn report(new: RankedToken, before: RankedToken, state: &LockState, findings: &mut Findings) {
+    let Some(tenure) = state.tenure(new.tenure) else { return };
+    let evidence = Evidence::Token {
+        lock: tenure.lock,
+        tenure: new.tenure,
+        owner: tenure.owner(),
+        token: new.token,
+        before: before.tenure,
+        before_token: before.token,
+    };
+    findings.violated(state, evidence, &[before.tenure, new.tenure]);
 }
 
 /// The largest tokens so far of one lock or permit.
@@ -33,126 +178,6 @@ struct RankedToken {
     rank: u32,
     tenure: TenureId,
     token: Token,
-}
-
-impl Property for Fencing {
-    fn name(&self) -> &'static str {
-        property_name::FENCING
-    }
-
-    fn offered(&self, rules: &Rules, _: &Roster) -> bool {
-        rules.features.tokens
-    }
-
-    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
-        matches!(source, EventSource::Call | EventSource::Owner | EventSource::Tenure)
-    }
-
-    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
-        let reported = match event.kind {
-            EventKind::Tenure(TenureEvent::Granted { tenure, token, .. })
-            | EventKind::Client(ClientEvent::BeliefStarted { tenure, token, .. }) => Some((tenure, token)),
-            EventKind::Client(ClientEvent::Returned {
-                tag,
-                outcome: Outcome::CountedWithToken { token, .. },
-                ..
-            }) => state.tenure_of_guard(tag).map(|tenure| (tenure, Some(token))),
-            _ => None,
-        };
-        if let Some((id, Some(token))) = reported {
-            check_token_is_unchanged(id, token, state, findings);
-        }
-        if let EventKind::Tenure(TenureEvent::Gone { tenure, reason: EndReason::NeverPromised, .. }) =
-            event.kind
-        {
-            self.forget(tenure);
-        }
-        let newly_ranked = state.changes().ranked.map(|(id, _)| id);
-        for id in reported.map(|(id, _)| id).into_iter().chain(newly_ranked) {
-            if let Some((tenure, ranked)) = ranked(id, state) {
-                self.judge(tenure, ranked, state, findings);
-            }
-        }
-    }
-}
-
-fn check_token_is_unchanged(id: TenureId, token: Token, state: &LockState, findings: &mut Findings) {
-    let Some(tenure) = state.tenure(id) else { return };
-    if let Some(before_token) = tenure.token.filter(|before| *before != token) {
-        let (lock, owner) = (tenure.lock, tenure.owner());
-        let evidence = Evidence::Token { lock, tenure: id, owner, token, before: id, before_token };
-        findings.violated(state, evidence, &[id]);
-    }
-}
-
-fn ranked(id: TenureId, state: &LockState) -> Option<(&Tenure, RankedToken)> {
-    let tenure = state.tenure(id)?;
-    Some((tenure, RankedToken { rank: tenure.rank?, tenure: id, token: tenure.token? }))
-}
-
-impl Fencing {
-    /// Forgets the token of a tenure whose grant was lost before the reply was sent.
-    fn forget(&mut self, tenure: TenureId) {
-        self.marks.retain_mut(|(_, mark)| {
-            if mark.largest.tenure == tenure {
-                let Some(second) = mark.second.take() else { return false };
-                mark.largest = second;
-            }
-            true
-        });
-    }
-
-    fn judge(&mut self, tenure: &Tenure, new: RankedToken, state: &LockState, findings: &mut Findings) {
-        let place = (tenure.lock, tenure.slot);
-        if state.rules().has_unseen_grants() {
-            return judge_late(place, new, state, findings);
-        }
-        let Some((_, mark)) = self.marks.iter_mut().find(|(marked, _)| *marked == place) else {
-            self.marks.push((place, HighWaterMark { newest_rank: new.rank, largest: new, second: None }));
-            return;
-        };
-        if new.rank > mark.newest_rank {
-            mark.newest_rank = new.rank;
-            if new.token > mark.largest.token {
-                mark.second = Some(std::mem::replace(&mut mark.largest, new));
-            } else {
-                report(new, mark.largest, state, findings);
-            }
-        } else if new.rank < mark.newest_rank {
-            judge_late(place, new, state, findings);
-        }
-    }
-}
-
-/// Checks a token that was reported out of grant order against all other tokens of the lock. This is slow,
-/// but rare.
-fn judge_late(place: (LockId, Slot), late: RankedToken, state: &LockState, findings: &mut Findings) {
-    for (id, tenure) in state.tenures() {
-        // A grant whose reply was under way when the store was hidden comes again as a new tenure.
-        let is_unused = state.rules().is_store_hidden && tenure.belief.since.is_none();
-        if (tenure.lock, tenure.slot) != place || id == late.tenure || is_unused {
-            continue;
-        }
-        let Some((_, other)) = ranked(id, state) else { continue };
-        let (older, newer) = if state.is_newer(id, late.tenure) { (late, other) } else { (other, late) };
-        if newer.token <= older.token {
-            report(newer, older, state, findings);
-            return;
-        }
-    }
-}
-
-fn report(new: RankedToken, before: RankedToken, state: &LockState, findings: &mut Findings) {
-    let Some(tenure) = state.tenure(new.tenure) else { return };
-    let evidence = Evidence::Token {
-        lock: tenure.lock,
-        tenure: new.tenure,
-        owner: tenure.owner(),
-        token: new.token,
-        before: before.tenure,
-        before_token: before.token,
-    };
-    findings.violated(state, evidence, &[before.tenure, new.tenure]);
 }
 
 #[cfg(test)]

@@ -33,13 +33,7 @@ pub(super) fn check_overlaps(
     }
 }
 
-fn check_capacity(open: &[TenureId], permits: usize, state: &LockState, findings: &mut Findings) {
-    let Some(surplus) = open.get(permits).and_then(|id| state.tenure(*id)) else { return };
-    let owners = open.iter().filter_map(|id| Some(state.tenure(*id)?.owner())).collect();
-    let evidence = Evidence::OverCapacity { lock: surplus.lock, permits, tenures: open.to_vec(), owners };
-    findings.violated(state, evidence, open);
-}
-
+/// The rule of a mutex or a read-write lock: two holders may not conflict.
 fn check_pair(first: TenureId, second: TenureId, state: &LockState, findings: &mut Findings) {
     let (Some(earlier), Some(later)) = (state.tenure(first), state.tenure(second)) else { return };
     if earlier.conflicts(later) {
@@ -54,4 +48,12 @@ fn check_pair(first: TenureId, second: TenureId, state: &LockState, findings: &m
         };
         findings.violated(state, evidence, &[first, second]);
     }
+}
+
+/// The rule of a semaphore: there may be no more holders than permits.
+fn check_capacity(open: &[TenureId], permits: usize, state: &LockState, findings: &mut Findings) {
+    let Some(surplus) = open.get(permits).and_then(|id| state.tenure(*id)) else { return };
+    let owners = open.iter().filter_map(|id| Some(state.tenure(*id)?.owner())).collect();
+    let evidence = Evidence::OverCapacity { lock: surplus.lock, permits, tenures: open.to_vec(), owners };
+    findings.violated(state, evidence, open);
 }
