@@ -1,6 +1,6 @@
 //! The properties that the lock claims, and under which assumptions.
 
-use super::settings::{Durability, PaxosSettings};
+use super::settings::{Durability, QuorumSettings};
 use crate::shared::owner_claims::{
     StopsInTime, Tokens, always, at_most, claim, drift_within, never, owner_claims_with,
 };
@@ -8,7 +8,7 @@ use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    let settings = PaxosSettings::of(context.settings);
+    let settings = QuorumSettings::of(context.settings);
     // Without durable storage, a restarted node forgets its promises and votes again, so two majorities can
     // accept different holders.
     let durable = match settings.durability {

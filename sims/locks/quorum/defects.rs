@@ -1,8 +1,8 @@
 //! Defects that can be switched on to make the lock break its claims.
 
 defects! {
-    /// A bug that a scenario can plant in the Paxos lock.
-    pub enum PaxosDefect {
+    /// A bug that a scenario can plant in the quorum lock.
+    pub enum QuorumDefect {
         /// a server acknowledges an accepted value before it is on disk
         AcceptedNotDurable = "accepted-not-durable",
         /// a server accepts a value under an older ballot than it has promised

@@ -1,7 +1,7 @@
-//! The data sheet of the Paxos lock: its features, settings, servers and claims.
+//! The data sheet of the quorum lock: its features, settings, servers and claims.
 
 use super::claims::claims;
-use super::{PaxosDefect, PaxosSettings};
+use super::{QuorumDefect, QuorumSettings};
 use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
@@ -11,21 +11,21 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     not_modelled: "a protocol for changes of membership, and optimisations that skip the first phase",
     libraries: |_| &[],
     features,
-    settings: PaxosSettings::SPECS,
-    defects: PaxosDefect::SPECS,
+    settings: QuorumSettings::SPECS,
+    defects: QuorumDefect::SPECS,
     roles: &[("node", "one of the servers")],
-    machines: |settings| MachineSpec::numbered("node", "node", PaxosSettings::of(settings).nodes as u64),
-    quorum: |settings| PaxosSettings::of(settings).majority(),
+    machines: |settings| MachineSpec::numbered("node", "node", QuorumSettings::of(settings).nodes as u64),
+    quorum: |settings| QuorumSettings::of(settings).majority(),
     // `Expired` is deliberately not a valid way to end a grant. If a contender takes over before the promised
     // time has passed, that must count as a double grant.
     rightful_ends: &[EndReason::Released, EndReason::ReleasedElsewhere],
     claims,
-    bounds: |settings| Some(bounds(&PaxosSettings::of(settings))),
+    bounds: |settings| Some(bounds(&QuorumSettings::of(settings))),
     tolerances: |_| Vec::new(),
 };
 
 fn features(settings: &Settings) -> Features {
-    let settings = PaxosSettings::of(settings);
+    let settings = QuorumSettings::of(settings);
     let level = ServiceLevel::of_lease(settings.validity(), bounds(&settings).hand_over);
     Features {
         tokens: true,
@@ -38,7 +38,7 @@ fn features(settings: &Settings) -> Features {
     }
 }
 
-fn bounds(settings: &PaxosSettings) -> Bounds {
+fn bounds(settings: &QuorumSettings) -> Bounds {
     // One round of messages (a read, a prepare or an accept) takes at most the command time-out.
     let round = settings.command_timeout;
     let pause = settings.longest_pause(u32::MAX);

@@ -21,7 +21,7 @@ use super::observed_versions::{LeaseJudgement, ObservedVersions};
 use super::proposal::{Promised, ProposalHistory};
 use super::round::{Failure, LatestPrepares, NodeReports};
 use super::waiting::BackOff;
-use super::{PaxosSettings, defective};
+use super::{QuorumSettings, defective};
 use crate::shared::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{RegisterRequest, Registers, Version};
@@ -32,10 +32,10 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::sync::Arc;
 
-impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
-    type Proof = PaxosProof;
+impl<E: Env, P: Registers> Lock for QuorumLock<E, P> {
+    type Proof = QuorumProof;
 
-    async fn acquire(&self, ask: AcquireRequest) -> Acquired<PaxosProof> {
+    async fn acquire(&self, ask: AcquireRequest) -> Acquired<QuorumProof> {
         let proposals = ProposalHistory::of(ask.name.clone());
         let mut failures = match self.wait_for_earlier_acquires(&proposals, ask.wait_until).await {
             Ok(failures) => failures,
@@ -61,7 +61,7 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
         }
     }
 
-    async fn extend(&self, proof: &PaxosProof) -> Extended {
+    async fn extend(&self, proof: &QuorumProof) -> Extended {
         let until = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
             match self.try_extend(proof).await {
@@ -75,7 +75,7 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
         Extended::Unknown
     }
 
-    async fn release(&self, proof: &PaxosProof) -> Released {
+    async fn release(&self, proof: &QuorumProof) -> Released {
         let clean_up = self.withdraw_on_drop(&proof.proposals);
         let until = self.env.mono() + self.settings.command_timeout;
         for failures in 1.. {
@@ -91,18 +91,18 @@ impl<E: Env, P: Registers> Lock for PaxosLock<E, P> {
         Released::Unknown
     }
 
-    fn status(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> impl Future<Output = Status> {
+    fn status(&self, name: Arc<str>, proof: Option<&QuorumProof>) -> impl Future<Output = Status> {
         self.read_status(name, proof)
     }
 }
 
-impl<E: Env, P: Registers> PaxosLock<E, P> {
+impl<E: Env, P: Registers> QuorumLock<E, P> {
     /// Makes one attempt: runs the prepare phase, and proposes a new version if the lock is free or expired.
     pub(super) async fn try_acquire(
         &self,
         proposals: &Rc<ProposalHistory>,
         clean_up: &mut Option<UndoOnDrop>,
-    ) -> Result<Grant<PaxosProof>, Failure> {
+    ) -> Result<Grant<QuorumProof>, Failure> {
         let key = &proposals.key;
         let promised = self.prepare(Purpose::Acquire, key, |_| true).await?;
         let newest = promised.seen.version();
@@ -126,7 +126,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         clean_up: &mut Option<UndoOnDrop>,
         promised: &Promised,
         newest: Version,
-    ) -> Result<Grant<PaxosProof>, Failure> {
+    ) -> Result<Grant<QuorumProof>, Failure> {
         let content = match newest.content {
             Some(content) if proposals.is_mine(newest.content) => content,
             _ => self.fresh_content(proposals),
@@ -138,13 +138,13 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         if self.env.mono() >= until {
             return Err(Failure::Late);
         }
-        let proof = PaxosProof { proposals: proposals.clone(), content };
+        let proof = QuorumProof { proposals: proposals.clone(), content };
         Ok(Grant::new(proof, Lease::until(Some(until)), Some(Token(version.number))))
     }
 
     /// Extends the lease by writing a new version of the register with the same holder. Contenders see the
     /// new version and restart their wait.
-    async fn try_extend(&self, proof: &PaxosProof) -> Result<Extended, Failure> {
+    async fn try_extend(&self, proof: &QuorumProof) -> Result<Extended, Failure> {
         let key = &proof.proposals.key;
         let Promised { ballot, seen } = self.prepare(Purpose::Extend, key, |_| true).await?;
         let newest = seen.version();
@@ -161,7 +161,7 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
     }
 
     /// Reads the register. The status is unknown unless a majority agrees on its content.
-    pub(super) async fn status_of_majority(&self, name: Arc<str>, proof: Option<&PaxosProof>) -> Status {
+    pub(super) async fn status_of_majority(&self, name: Arc<str>, proof: Option<&QuorumProof>) -> Status {
         let agree = |seen: &NodeReports| seen.agreeing() >= self.settings.majority();
         match self.round(Purpose::Status, RegisterRequest::Read { key: name }, None, agree).await {
             Ok(seen) if agree(&seen) => status_of(seen.version().content, proof),
@@ -173,10 +173,10 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
 /// The quorum lock: a lease in a register that clients replicate with Paxos. The number of the register's version
 /// is the fencing token.
 #[derive(Clone)]
-pub struct PaxosLock<E, P> {
+pub struct QuorumLock<E, P> {
     pub(super) env: E,
     pub(super) nodes: Rc<[P]>,
-    pub(super) settings: Rc<PaxosSettings>,
+    pub(super) settings: Rc<QuorumSettings>,
     /// The largest ballot number that this process has heard of.
     pub(super) largest_number: Rc<Cell<u64>>,
     pub(super) observed: Rc<RefCell<ObservedVersions>>,
@@ -192,9 +192,9 @@ pub struct PaxosLock<E, P> {
     pub(super) holder_backs_off: bool,
 }
 
-impl<E: Env, P: Registers> PaxosLock<E, P> {
-    pub fn new(env: E, nodes: Vec<P>, settings: PaxosSettings) -> PaxosLock<E, P> {
-        PaxosLock {
+impl<E: Env, P: Registers> QuorumLock<E, P> {
+    pub fn new(env: E, nodes: Vec<P>, settings: QuorumSettings) -> QuorumLock<E, P> {
+        QuorumLock {
             env,
             nodes: nodes.into(),
             latest_prepares: defective::latest_prepares(&settings),
@@ -209,13 +209,13 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
 }
 
 /// The data that a client needs to extend and release a tenure.
-pub struct PaxosProof {
+pub struct QuorumProof {
     proposals: Rc<ProposalHistory>,
     content: StoreValue,
 }
 
 /// The status of a lock whose register has this content.
-pub(super) fn status_of(content: Option<StoreValue>, proof: Option<&PaxosProof>) -> Status {
+pub(super) fn status_of(content: Option<StoreValue>, proof: Option<&QuorumProof>) -> Status {
     match content {
         None => Status::Free,
         Some(content) => Status::Held { by_me: proof.is_some_and(|proof| proof.content == content) },

@@ -13,10 +13,10 @@ mod round;
 mod settings;
 mod waiting;
 
-pub use defects::PaxosDefect;
+pub use defects::QuorumDefect;
 pub use descriptor::DESCRIPTOR;
-pub use lock::{PaxosLock, PaxosProof};
-pub use settings::PaxosSettings;
+pub use lock::{QuorumLock, QuorumProof};
+pub use settings::QuorumSettings;
 
 use crate::shared::background_renewal::renewed;
 use crate::shared::system_parts::{SystemParts, Systems, with_deployed_nodes};
@@ -24,7 +24,7 @@ use crate::stores::register::{BallotCheck, RegisterServer, SimRegisters, SyncPol
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
 use fencepost_model::Plan;
 use fencepost_sim::{ClientContext, Server, SimEnv, SimSystem};
-use projection::PaxosProjection;
+use projection::QuorumProjection;
 use settings::Durability;
 use std::rc::Rc;
 
@@ -36,7 +36,7 @@ pub(crate) const SYSTEMS: Systems = &[shipped];
 /// Your lock has the settings of the built-in lock and is held to its claims, unless you state others with
 /// [`SimSystem::with_descriptor`].
 pub fn system<L: Lock>(
-    make: impl Fn(SimEnv, Vec<SimRegisters>, PaxosSettings) -> L + Send + Sync + 'static,
+    make: impl Fn(SimEnv, Vec<SimRegisters>, QuorumSettings) -> L + Send + Sync + 'static,
 ) -> impl SimSystem {
     let lock = move |client| lock(client, &make);
     shipped().with_own_lock("your own lock on registers of which a majority decides", lock)
@@ -48,7 +48,7 @@ pub fn shipped() -> SystemParts {
         descriptor: DESCRIPTOR,
         server,
         lock: shipped_lock,
-        projection: |plan, roster| Box::new(PaxosProjection::new(roster, &PaxosSettings::of_plan(plan))),
+        projection: |plan, roster| Box::new(QuorumProjection::new(roster, &QuorumSettings::of_plan(plan))),
         properties: Vec::new,
         unused_settings: crate::data_sheet::unused::with_background_renewal,
         is_self_contained: true,
@@ -56,22 +56,22 @@ pub fn shipped() -> SystemParts {
 }
 
 fn server(plan: &Plan, _index: usize) -> Box<dyn Server> {
-    let settings = PaxosSettings::of_plan(plan);
+    let settings = QuorumSettings::of_plan(plan);
     let durability = match settings.durability {
-        Durability::Always if settings.has(PaxosDefect::AcceptedNotDurable) => SyncPolicy::PromisesOnly,
+        Durability::Always if settings.has(QuorumDefect::AcceptedNotDurable) => SyncPolicy::PromisesOnly,
         Durability::Always => SyncPolicy::Always,
         Durability::None => SyncPolicy::None,
     };
-    let ignored = settings.has(PaxosDefect::StaleBallotAccepted);
+    let ignored = settings.has(QuorumDefect::StaleBallotAccepted);
     let ballots = if ignored { BallotCheck::Ignored } else { BallotCheck::Enforced };
-    let keeps_old_promise = settings.has(PaxosDefect::AcceptKeepsOldPromise);
+    let keeps_old_promise = settings.has(QuorumDefect::AcceptKeepsOldPromise);
     Box::new(RegisterServer::new(durability, ballots).keeping_old_promise(keeps_old_promise))
 }
 
 fn shipped_lock(client: ClientContext) -> Rc<dyn AnyLock> {
     let holder_backs_off = !client.plan.rules.exact_timers;
     lock(client, |env, nodes, settings| {
-        let mut lock = PaxosLock::new(env, nodes, settings);
+        let mut lock = QuorumLock::new(env, nodes, settings);
         lock.holder_backs_off = holder_backs_off;
         lock
     })
@@ -79,10 +79,10 @@ fn shipped_lock(client: ClientContext) -> Rc<dyn AnyLock> {
 
 fn lock<L: Lock>(
     client: ClientContext,
-    make: impl Fn(SimEnv, Vec<SimRegisters>, PaxosSettings) -> L,
+    make: impl Fn(SimEnv, Vec<SimRegisters>, QuorumSettings) -> L,
 ) -> Rc<dyn AnyLock> {
     let client = with_deployed_nodes(client);
-    let settings = PaxosSettings::of_plan(&client.plan);
+    let settings = QuorumSettings::of_plan(&client.plan);
     let node = |server: &_| SimRegisters::new(client.env.clone(), *server);
     let nodes = client.servers.iter().map(node).collect();
     let (every, loss_notice) = (settings.renew, settings.loss_notice);

@@ -6,7 +6,7 @@
 //! unchanged record version in the same way,
 //! <https://aws.amazon.com/blogs/database/building-distributed-locks-with-the-dynamodb-lock-client/>.
 
-use super::{PaxosDefect, PaxosSettings};
+use super::{QuorumDefect, QuorumSettings};
 use crate::stores::register::Version;
 use fencepost_model::Mono;
 use std::collections::BTreeMap;
@@ -50,7 +50,7 @@ impl ObservedVersions {
         key: &Arc<str>,
         version: Version,
         now: Mono,
-        settings: &PaxosSettings,
+        settings: &QuorumSettings,
     ) -> LeaseJudgement {
         let entry = self.entry(key, version, settings);
         let since = *entry.since.get_or_insert(now);
@@ -63,7 +63,7 @@ impl ObservedVersions {
         key: &Arc<str>,
         version: Version,
         now: Mono,
-        settings: &PaxosSettings,
+        settings: &QuorumSettings,
     ) -> LeaseJudgement {
         let entry = self.entry(key, version, settings);
         if entry.since.is_some() {
@@ -73,11 +73,11 @@ impl ObservedVersions {
         if entry.minority_reads > 1 { LeaseJudgement::Unsettled } else { LeaseJudgement::Wait }
     }
 
-    fn entry(&mut self, key: &Arc<str>, version: Version, settings: &PaxosSettings) -> &mut ObservedVersion {
+    fn entry(&mut self, key: &Arc<str>, version: Version, settings: &QuorumSettings) -> &mut ObservedVersion {
         let observed = self.by_key.entry(key.clone()).or_default();
         let same = |entry: &ObservedVersion| {
             entry.version == version
-                || settings.has(PaxosDefect::RenewalNotNoticed) && entry.version.content == version.content
+                || settings.has(QuorumDefect::RenewalNotNoticed) && entry.version.content == version.content
         };
         let index = observed.iter().position(same).unwrap_or_else(|| {
             if observed.len() == HISTORY_LIMIT {
@@ -92,14 +92,14 @@ impl ObservedVersions {
 
 #[cfg(test)]
 mod tests {
-    use super::super::PaxosDefect;
+    use super::super::QuorumDefect;
     use super::*;
     use fencepost_model::{Settings, Span, StoreValue};
 
-    fn settings() -> PaxosSettings {
+    fn settings() -> QuorumSettings {
         let mut settings = Settings::default();
         settings.set("ttl", fencepost_model::SettingValue::Span(Span::from_secs(2)));
-        PaxosSettings::of(&settings)
+        QuorumSettings::of(&settings)
     }
 
     fn version(number: u64) -> Version {
@@ -135,7 +135,7 @@ mod tests {
     #[test]
     fn a_contender_that_looks_at_the_holder_does_not_notice_renewals() {
         let (mut observed, key) = (ObservedVersions::default(), Arc::from("orders"));
-        let lease = settings().with(PaxosDefect::switches(&["renewal-not-noticed".to_owned()]));
+        let lease = settings().with(QuorumDefect::switches(&["renewal-not-noticed".to_owned()]));
         assert_eq!(observed.seen_on_majority(&key, version(1), at(0), &lease), LeaseJudgement::Wait);
         assert_eq!(observed.seen_on_majority(&key, version(2), at(3_000), &lease), LeaseJudgement::Over);
     }

@@ -1,6 +1,6 @@
 //! Derives tenures from the versions that nodes accepted.
 
-use super::PaxosSettings;
+use super::QuorumSettings;
 use crate::stores::{ReportedRow, gone, granted, locks_of};
 use fencepost_model::{
     EndReason, LockId, Mode, NodeId, OpTag, Roster, RowChange, Span, StoreEvent, StoreValue,
@@ -15,7 +15,7 @@ const HISTORY_LIMIT: usize = 256;
 /// Derives grants from the register values that Paxos nodes accept. A node grants a full lease, on its own
 /// clock, when it accepts a value from the client that first proposed it. If another client proposes the same
 /// value again, the lease is not extended.
-pub(super) struct PaxosProjection {
+pub(super) struct QuorumProjection {
     locks: Vec<TrackedLock>,
 }
 
@@ -58,8 +58,8 @@ struct KnownContent {
     released_by: Option<u64>,
 }
 
-impl PaxosProjection {
-    pub fn new(roster: &Roster, settings: &PaxosSettings) -> PaxosProjection {
+impl QuorumProjection {
+    pub fn new(roster: &Roster, settings: &QuorumSettings) -> QuorumProjection {
         let watched = locks_of(roster).map(|(lock, name)| TrackedLock {
             lock,
             key: name.clone(),
@@ -69,11 +69,11 @@ impl PaxosProjection {
             nodes: Vec::new(),
             known: VecDeque::new(),
         });
-        PaxosProjection { locks: watched.collect() }
+        QuorumProjection { locks: watched.collect() }
     }
 }
 
-impl Projection for PaxosProjection {
+impl Projection for QuorumProjection {
     fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
         let Some(row) = ReportedRow::of(event) else { return };
         for watched in &mut self.locks {
@@ -229,13 +229,13 @@ mod tests {
     use fencepost_model::{LockEntry, OwnerId, ProcessId, Settings, Wall};
 
     /// A test helper that feeds node events to the projection. Each register value is its owner's id.
-    struct Nodes(PaxosProjection);
+    struct Nodes(QuorumProjection);
 
     impl Nodes {
         fn new() -> Nodes {
-            let settings = PaxosSettings::of(&Settings::default());
+            let settings = QuorumSettings::of(&Settings::default());
             let roster = Roster { locks: vec![LockEntry { name: "orders".into() }], ..Roster::default() };
-            Nodes(PaxosProjection::new(&roster, &settings))
+            Nodes(QuorumProjection::new(&roster, &settings))
         }
 
         fn tell(&mut self, node: u32, by: u32, number: i64, change: RowChange) -> Vec<String> {

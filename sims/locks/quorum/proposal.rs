@@ -1,7 +1,7 @@
 //! The two phases of a proposal: ask for promises under a ballot, then write once under it.
 
 use super::round::{Failure, NodeReports, StopRetries};
-use super::{PaxosDefect, PaxosLock};
+use super::{QuorumDefect, QuorumLock};
 use crate::shared::polling::UndoOnDrop;
 use crate::stores::Purpose;
 use crate::stores::register::{Ballot, RegisterRequest, Registers, Version};
@@ -46,7 +46,7 @@ pub(super) struct Promised {
     pub seen: NodeReports,
 }
 
-impl<E: Env, P: Registers> PaxosLock<E, P> {
+impl<E: Env, P: Registers> QuorumLock<E, P> {
     /// Remembers the number of a ballot, so that our next ballot is larger.
     pub(super) fn observe_ballot(&self, ballot: Ballot) {
         self.largest_number.set(self.largest_number.get().max(ballot.number));
@@ -67,7 +67,8 @@ impl<E: Env, P: Registers> PaxosLock<E, P> {
         key: &Arc<str>,
         enough: impl Fn(&NodeReports) -> bool,
     ) -> Result<Promised, Failure> {
-        let tie_breaker = if self.settings.has(PaxosDefect::BallotNotUnique) { 0 } else { self.env.random() };
+        let tie_breaker =
+            if self.settings.has(QuorumDefect::BallotNotUnique) { 0 } else { self.env.random() };
         let ballot = Ballot { number: self.largest_number.get() + 1, tie_breaker };
         self.observe_ballot(ballot);
         let request = RegisterRequest::Prepare { key: key.clone(), ballot };

@@ -1,6 +1,6 @@
 //! A round: the same request goes to every node, and replies from a majority are enough.
 
-use super::PaxosLock;
+use super::QuorumLock;
 use crate::stores::Purpose;
 use crate::stores::register::{AcceptedVersion, RegisterAnswer, RegisterRequest, Registers, Version};
 use fencepost_lock::{Env, Receiver, Reply, Sender, channel};
@@ -74,7 +74,7 @@ pub(super) type StopRetries = Rc<Cell<bool>>;
 /// For each register, the channel that collects the answers to this process's latest prepare.
 pub(super) type LatestPrepares = RefCell<BTreeMap<Arc<str>, Sender<Reply<RegisterAnswer>>>>;
 
-impl<E: Env, P: Registers> PaxosLock<E, P> {
+impl<E: Env, P: Registers> QuorumLock<E, P> {
     /// Sends a request to every node, and returns a channel with the answers in order of arrival. Requests
     /// continue after the receiver is dropped: cancelling one would close its connection, and a slow node
     /// would never catch up.

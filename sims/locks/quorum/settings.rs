@@ -1,6 +1,6 @@
-//! The settings of the Paxos lock.
+//! The settings of the quorum lock.
 
-use super::PaxosDefect;
+use super::QuorumDefect;
 use crate::data_sheet::declare::{LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, number};
 use fencepost_model::Span;
 
@@ -18,8 +18,8 @@ words! {
 }
 
 settings! {
-    /// The settings of the Paxos lock that a scenario file can change.
-    pub struct PaxosSettings with PaxosDefect {
+    /// The settings of the quorum lock that a scenario file can change.
+    pub struct QuorumSettings with QuorumDefect {
         /// number of servers; a majority of them has to be up
         nodes: usize = 3, SERVERS;
         /// length of the lease after an acquire or an extension
@@ -41,12 +41,12 @@ settings! {
         /// longest pause between two attempts to get the lock; it doubles up to three times while attempts collide
         retry_max: Span = Span::from_millis(60), TIMEOUT;
     }
-    adjust PaxosSettings::with_ordered_pauses
+    adjust QuorumSettings::with_ordered_pauses
 }
 
-impl PaxosSettings {
-    fn with_ordered_pauses(self) -> PaxosSettings {
-        PaxosSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
+impl QuorumSettings {
+    fn with_ordered_pauses(self) -> QuorumSettings {
+        QuorumSettings { retry_max: self.retry_max.max(self.retry_min), ..self }
     }
 
     /// The quorum size: a majority of all configured nodes, reachable or not.

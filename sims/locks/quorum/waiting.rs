@@ -1,6 +1,6 @@
 //! Waiting between proposals: polling a lock that is held, and backing off after being outbid.
 
-use super::PaxosLock;
+use super::QuorumLock;
 use super::observed_versions::LeaseJudgement;
 use super::proposal::ProposalHistory;
 use super::round::{Failure, NodeReports};
@@ -17,7 +17,7 @@ pub(super) struct BackOff {
     failures: u32,
 }
 
-impl<E: Env, P: Registers> PaxosLock<E, P> {
+impl<E: Env, P: Registers> QuorumLock<E, P> {
     /// Waits for the withdrawals of this process's earlier acquires, and continues the back-off of the last one.
     /// Returns the number of proposals in a row that were outbid, or a refusal if `until` would pass first.
     pub(super) async fn wait_for_earlier_acquires(
