@@ -154,7 +154,7 @@ fn neither_threads_nor_a_stop_change_what_is_found() {
     let file = folder.path().join("deep").join("state.json");
     let (_, first) = run(&target, &strategy, up_to(24, 2));
     SearchState::of(&target, &strategy, &first).write(&file).unwrap();
-    let read = SearchState::read(&file, &target, &strategy).unwrap();
+    let read = SearchState::resume(&file, &target, &strategy).unwrap().map(|it| it.progress);
     let mut resumed = read.expect("the state file exists");
     search(&target, &strategy, up_to(60, 2), &mut resumed, &StopFlag::new(), &mut |_| {});
     assert_eq!(summary(&resumed), summary(&alone));
@@ -173,7 +173,10 @@ fn a_resumed_search_remembers_unclear_runs_and_crashes() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("state.json");
     SearchState::of(&target, &strategy, &before).write(&file).unwrap();
-    let after = SearchState::read(&file, &target, &strategy).unwrap().expect("the state file exists");
+    let after = SearchState::resume(&file, &target, &strategy)
+        .unwrap()
+        .map(|it| it.progress)
+        .expect("the state file exists");
     assert_eq!(after.findings.unclear, before.findings.unclear);
     assert_eq!(after.findings.first_crash, before.findings.first_crash);
 }

@@ -1,7 +1,6 @@
 //! Converts the plans of older formats. A stored run replays only under the rules with which it was found, so
 //! reading a plan turns its format number into those rules.
 
-use crate::PLAN_FORMAT;
 use serde::{Deserialize, Serialize};
 
 /// The rules of the simulation that differ between plans. All of them hold in a new plan.
@@ -31,8 +30,6 @@ pub struct SimulationRules {
 }
 
 impl SimulationRules {
-    pub const CURRENT: SimulationRules = SimulationRules::of_format(PLAN_FORMAT);
-
     pub const fn of_format(format: u32) -> SimulationRules {
         SimulationRules {
             format,

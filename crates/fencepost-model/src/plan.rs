@@ -11,6 +11,10 @@ use std::fmt;
 /// The version of the serialised form of [`Plan`]. [`SimulationRules`] says how older plans run.
 pub const PLAN_FORMAT: u32 = 6;
 
+impl SimulationRules {
+    pub const CURRENT: SimulationRules = SimulationRules::of_format(PLAN_FORMAT);
+}
+
 /// The name of a run: `scenario/variant@seed`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct CaseId {

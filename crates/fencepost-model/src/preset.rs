@@ -31,7 +31,7 @@ pub struct Preset {
     pub not_modelled: &'static [&'static str],
 }
 
-/// `Preset` is a closed type and cannot gain a field, so a heading divides `not_modelled` into two lists.
+/// A heading divides `not_modelled` into two lists.
 #[doc(hidden)]
 impl Preset {
     /// The entry of `not_modelled` after which the differences that may hide harm follow.

@@ -74,10 +74,18 @@ pub const OPERATION_PROPERTIES: &[&str] = &[EXCLUSIVE_EFFECT, NO_LOST_UPDATE];
 /// The properties whose violations are always shown, but fail a scenario only if its `[expect]` names them.
 pub const ON_REQUEST: [&str; 1] = [LEASE_EXPIRES];
 
-/// The properties that can be judged without a view into the servers, except `keeps-serving` and `no-skipped-job`:
-/// the length of this array is released. [`is_seen_by_clients`] knows them all.
-pub const SEEN_BY_CLIENTS: [&str; 7] =
-    [EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, FENCING, NO_LOST_UPDATE, COMPLETE, PROGRESS, WELL_BEHAVED];
+/// The properties that can be judged without a view into the servers.
+const SEEN_BY_CLIENTS: &[&str] = &[
+    EXCLUSIVE_BELIEF,
+    EXCLUSIVE_EFFECT,
+    FENCING,
+    NO_LOST_UPDATE,
+    COMPLETE,
+    PROGRESS,
+    WELL_BEHAVED,
+    KEEPS_SERVING,
+    NO_SKIPPED_JOB,
+];
 
 /// The properties that are judged by a real client's answers alone. They fail a scenario only if its `[expect]` names them.
 pub const SEEN_BY_CALLERS: &[&str] = &[TRUTHFUL, AVAILABLE, KEEPS_RENEWING, LEASE_EXPIRES];
@@ -89,7 +97,7 @@ pub fn is_seen_in_real_systems(property: &str) -> bool {
 
 /// Whether the usual checker of a property needs no view into the servers.
 pub fn is_seen_by_clients(property: &str) -> bool {
-    SEEN_BY_CLIENTS.contains(&property) || [KEEPS_SERVING, NO_SKIPPED_JOB].contains(&property)
+    SEEN_BY_CLIENTS.contains(&property)
 }
 
 /// Whether a property can be judged for a user's own servers.

@@ -1,15 +1,10 @@
-//! Converts the scenario files and job files of older formats where they are read.
+//! Converts the scenario files of older formats where they are read.
 
 use crate::draft::FaultDraft;
 use crate::servers::MAIN_ROLES;
 use crate::{Expectations, SCENARIO_FORMAT, Scenario, Variant};
 use fencepost_model::property_name::{EXCLUSIVE_EFFECT, KEEPS_SERVING};
 use fencepost_model::{Gate, Plan, SimulationRules};
-
-/// The former name of a key, if it had one.
-pub(crate) fn former_key(key: &str) -> Option<&'static str> {
-    (key == "headroom").then_some("room")
-}
 
 impl Scenario {
     /// An older file that repeats one run keeps the rules under which that run was found.

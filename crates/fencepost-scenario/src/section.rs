@@ -1,7 +1,6 @@
 //! Gives access to the keys of a TOML table and rejects keys that the table may not have.
 
 use crate::keys::{self, KeyType, TableSpec};
-use crate::old_files::former_key;
 use crate::{Diagnostics, synonyms, synonyms_of, words};
 use std::ops::Range;
 use toml::Spanned;
@@ -206,4 +205,9 @@ pub(crate) fn wrong_type<T>(
     let message = format!("{} takes {wanted}, not {is}", words::quote(name));
     errors.add("wrong-type", value.span(), message, format!("this is {is}"), format!("write {fix}"));
     None
+}
+
+/// The name that a key has in job files of format 1, if that differs.
+fn former_key(key: &str) -> Option<&'static str> {
+    (key == "headroom").then_some("room")
 }

@@ -132,7 +132,7 @@ impl Catalogue {
         self.systems.len() > self.shipped
     }
 
-    /// Returns the current name of a renamed lock, unless another lock has taken the old name.
+    /// The name under which the catalogue has a lock: `paxos` for `quorum`, unless a lock is called that.
     pub fn lock_name<'a>(&self, name: &'a str) -> &'a str {
         if let Some((_, system)) = self.system_files.iter().find(|(path, _)| path == name) {
             return system;

@@ -1,6 +1,6 @@
 //! The data sheet of a real system.
 //!
-//! A [`Descriptor`] consists of plain functions, and a released type cannot get a field for data. So each system is
+//! A [`Descriptor`] consists of plain functions, which hold no data. So each system is
 //! kept in a numbered slot, for which there are functions of its own.
 
 use crate::file::{NODE, SystemFile};

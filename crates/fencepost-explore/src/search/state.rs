@@ -69,11 +69,6 @@ pub enum StateError {
 }
 
 impl SearchState {
-    /// Identifies a search in its file: by scenario, variant, strategy and limits.
-    pub fn name(target: &SearchTarget<'_>, strategy: &dyn Strategy) -> String {
-        serde_json::json!(SearchIdentity::of(target, strategy)).to_string()
-    }
-
     pub fn of(target: &SearchTarget<'_>, strategy: &dyn Strategy, progress: &SearchProgress) -> SearchState {
         let findings = &progress.findings;
         let stored = |found: &super::FoundViolation| StoredBreak {
@@ -109,16 +104,7 @@ impl SearchState {
         fencepost_sweep::whole_file::replace(path, &serde_json::to_vec(self)?)
     }
 
-    /// Reads the progress of this search; `None` if the file does not exist.
-    pub fn read(
-        path: &Path,
-        target: &SearchTarget<'_>,
-        strategy: &dyn Strategy,
-    ) -> Result<Option<SearchProgress>, StateError> {
-        Ok(SearchState::resume(path, target, strategy)?.map(|resumed| resumed.progress))
-    }
-
-    /// Like [`read`](SearchState::read), but also says what could not be continued.
+    /// Reads the progress of this search, and what could not be continued; `None` if the file does not exist.
     pub fn resume(
         path: &Path,
         target: &SearchTarget<'_>,

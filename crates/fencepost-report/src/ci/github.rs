@@ -4,12 +4,12 @@
 //! Syntax and escapes follow the workflow commands in GitHub's documentation, and `command.ts` in
 //! its `actions/toolkit`.
 
-use super::finding::{CiFinding, worse};
+use super::finding::CiFinding;
 use crate::inert::visible;
 use crate::stored::missing_runs;
 use fencepost_sweep::Refused;
 use fencepost_sweep::RowStatus;
-use fencepost_sweep::store::{Comparison, StoredRow};
+use fencepost_sweep::store::StoredRow;
 
 /// The lengths at which GitHub cuts off the message and the title of an annotation.
 const MAX_MESSAGE: usize = 4096;
@@ -92,16 +92,6 @@ fn shortened(story: &str, command: &str) -> String {
 pub fn missing_runs_annotation(rows: &[StoredRow], whose: &str) -> String {
     let warning = |missing| annotation_at("warning", None, 1, &format!("{whose} is incomplete"), missing, "");
     missing_runs(rows).as_deref().map(warning).unwrap_or_default()
-}
-
-/// Returns one annotation for each safety property that got worse. `file` makes a scenario's path
-/// relative to the root of the repository.
-pub fn regression_annotations(
-    comparison: &Comparison,
-    rows: &[StoredRow],
-    file: &dyn Fn(&str) -> Option<String>,
-) -> String {
-    annotations(&worse(comparison, rows), file)
 }
 
 /// Escapes the message of a workflow command.
