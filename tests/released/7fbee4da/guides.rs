@@ -62,11 +62,11 @@ async fn tokio_md() -> Result<(), Box<dyn std::error::Error>> {
 
 fn tokio_md_in_prose(urls: [&str; 3], error: AcquireError) -> Result<bool, Box<dyn std::error::Error>> {
     let sentinels = || Sentinels::new(urls, "mymaster")?.with_primary_login("rediss://primary");
-    LockSetup::sentinel(sentinels()?, FailoverSettings::default())?;
-    LockSetup::redlock(urls, RedlockSettings::default())?;
-    LockSetup::custom_redis(urls[0], RedisSettings::default(), RedisLock::new)?;
-    LockSetup::custom_sentinel(sentinels()?, FailoverSettings::default(), RedisLock::new)?;
-    LockSetup::custom_redlock(urls, RedlockSettings::default(), RedlockLock::new)?;
+    let _ = LockSetup::sentinel(sentinels()?, FailoverSettings::default())?;
+    let _ = LockSetup::redlock(urls, RedlockSettings::default())?;
+    let _ = LockSetup::custom_redis(urls[0], RedisSettings::default(), RedisLock::new)?;
+    let _ = LockSetup::custom_sentinel(sentinels()?, FailoverSettings::default(), RedisLock::new)?;
+    let _ = LockSetup::custom_redlock(urls, RedlockSettings::default(), RedlockLock::new)?;
     let _ = (Locks::wait_for_releases, LockGuard::check, WaitBy::Notice);
     Ok(matches!(error, AcquireError::ReservedName { .. } | AcquireError::Stopped { .. } | AcquireError::Unknown { .. }))
 }
