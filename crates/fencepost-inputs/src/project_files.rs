@@ -1,6 +1,8 @@
 //! Reads the files that describe a user's project.
 
+use fencepost_model::bad_bytes::{CAUSE, HELP, MARK};
 use fencepost_sweep::TextFile;
+use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::path::Path;
 
@@ -8,11 +10,13 @@ pub struct ProjectFiles<'a> {
     folder: &'a Path,
     /// Sentences for the user, such as one for each file that exists but cannot be read.
     pub notes: Vec<String>,
+    /// The lines with bytes that are not text, as in `line 3 of Procfile`.
+    pub bad_lines: BTreeSet<String>,
 }
 
 impl ProjectFiles<'_> {
     pub fn new(folder: &Path) -> ProjectFiles<'_> {
-        ProjectFiles { folder, notes: Vec::new() }
+        ProjectFiles { folder, notes: Vec::new(), bad_lines: BTreeSet::new() }
     }
 
     pub fn has(&self, name: &str) -> bool {
@@ -35,8 +39,14 @@ impl ProjectFiles<'_> {
 
     /// The text of a file, with `\n` as its line break; `None` if it is missing or unreadable.
     pub fn text(&mut self, name: &str) -> Option<String> {
-        let text = self.has(name).then(|| TextFile::CONFIG.read(self.folder.join(name)))?;
-        Some(self.or_note(name, text)?.replace("\r\n", "\n").replace('\r', "\n"))
+        let file = self.has(name).then(|| TextFile::CONFIG.read_lossy(self.folder.join(name)))?;
+        let text = self.or_note(name, file)?.text.replace("\r\n", "\n").replace('\r', "\n");
+        if text.contains('\0') {
+            return self.or_note(name, Err(format!("it {CAUSE}; {HELP}")));
+        }
+        let bad_lines = (1..).zip(text.lines()).filter(|(_, line)| line.contains(MARK));
+        self.bad_lines.extend(bad_lines.map(|(number, _)| format!("line {number} of {name}")));
+        Some(text)
     }
 
     pub fn package_json(&mut self) -> Option<serde_json::Value> {

@@ -23,6 +23,7 @@
 #[macro_use]
 mod named;
 mod access;
+pub mod bad_bytes;
 mod caller;
 mod claim;
 mod commit;

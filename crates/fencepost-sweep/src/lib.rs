@@ -23,6 +23,7 @@ mod sweep;
 #[doc(hidden)]
 pub mod testing;
 mod text_file;
+pub mod text_stream;
 mod threads;
 pub mod whole_file;
 
@@ -52,5 +53,5 @@ pub use seeds::Seeds;
 pub use selection::scenario_index::{SCENARIO_FOLDER, ScenarioIndex, ScenarioSource};
 pub use selection::{REGRESSIONS, RunRequest, SUITES, SelectedScenario, Selection};
 pub use sweep::{SweepOptions, find_fatal_run, sweep, sweep_and_store};
-pub use text_file::TextFile;
+pub use text_file::{LossyText, TextFile};
 pub use threads::{each_in_parallel, in_parallel, threads};

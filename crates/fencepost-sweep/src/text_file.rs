@@ -1,9 +1,11 @@
-//! Reads the text files that users write, in the encodings that their editors and shells use, up to a size limit.
+//! Reads the text files that users write, up to a size limit. They are in UTF-8, or in UTF-16 with a byte-order mark.
 
+use fencepost_model::bad_bytes::{CAUSE, HELP, MARK};
 use fencepost_scenario::MAX_FILE_BYTES;
 use std::fs::File;
 use std::io::{self, Error, ErrorKind, Read};
 use std::path::Path;
+use toml_parser::lexer::TokenKind;
 
 /// A kind of file, and its size limit.
 #[derive(Clone, Copy, Debug)]
@@ -11,20 +13,17 @@ pub struct TextFile {
     /// A noun with its article, for error messages.
     noun: &'static str,
     max_bytes: u64,
+    /// Whether it is TOML, whose comments may have any bytes.
+    skips_comments: bool,
 }
 
-/// The first bytes of files that are mistaken for text.
-const PACKED: [(&[u8], &str); 5] = [
-    (b"PK\x03\x04", "a spreadsheet or a zip archive"),
-    (b"\xd0\xcf\x11\xe0", "a spreadsheet or another office document"),
-    (b"\x1f\x8b", "compressed with gzip"),
-    (b"\x28\xb5\x2f\xfd", "compressed with zstd"),
-    (b"\xfd7zXZ\0", "compressed with xz"),
-];
-/// The characters of Windows-1252 for the bytes from 0x80 to 0x9f. Its other bytes equal their code points.
-const WINDOWS_1252: &str = "€\u{fffd}‚ƒ„…†‡ˆ‰Š‹Œ\u{fffd}Ž\u{fffd}\u{fffd}‘’“”•–—˜™š›œ\u{fffd}žŸ";
-/// The number of bytes by which a device or a pipe is judged to be text.
-const SAMPLE_BYTES: u64 = 4096;
+/// A text in which [`MARK`] stands for bytes that are not text.
+#[derive(Debug)]
+pub struct LossyText {
+    pub text: String,
+    /// `false` if each mark is a character of the file itself.
+    pub has_bad_bytes: bool,
+}
 
 impl TextFile {
     pub const SCENARIO: TextFile = TextFile::toml("a scenario");
@@ -32,45 +31,66 @@ impl TextFile {
     pub const TRY: TextFile = TextFile::toml("a try file");
     pub const SYSTEM: TextFile = TextFile::toml("a system file");
     pub const CONFIG: TextFile = TextFile::toml("a configuration file");
-    pub const APPLICATION: TextFile = TextFile { noun: "a file of an application", max_bytes: 1 << 24 };
-    pub const PLAN: TextFile = TextFile { noun: "a plan", max_bytes: 1 << 28 };
-    pub const RESULTS: TextFile = TextFile { noun: "a file of results", max_bytes: 1 << 28 };
-    pub const LOG: TextFile = TextFile { noun: "a log", max_bytes: 1 << 30 };
+    pub const APPLICATION: TextFile = TextFile::new("a file of an application", 1 << 24);
+    pub const PLAN: TextFile = TextFile::new("a plan", 1 << 28);
+    pub const RESULTS: TextFile = TextFile::new("a file of results", 1 << 28);
+    pub const LOG: TextFile = TextFile::new("a log", 1 << 30);
 
-    const fn toml(noun: &'static str) -> TextFile {
-        TextFile { noun, max_bytes: MAX_FILE_BYTES as u64 }
+    const fn new(noun: &'static str, max_bytes: u64) -> TextFile {
+        TextFile { noun, max_bytes, skips_comments: false }
     }
 
-    /// Reads a file in UTF-8, UTF-16, UTF-32 or Windows-1252. Fails if it is too large, or is not text.
+    const fn toml(noun: &'static str) -> TextFile {
+        TextFile { noun, max_bytes: MAX_FILE_BYTES as u64, skips_comments: true }
+    }
+
+    /// Fails if the file is too large, or has bytes that are not text outside its comments.
     pub fn read(self, path: impl AsRef<Path>) -> io::Result<String> {
+        let LossyText { text, has_bad_bytes } = self.read_lossy(path)?;
+        // UTF-16 without a byte-order mark is read as UTF-8 with zero bytes.
+        let is_bad = |letter: char| letter == '\0' || has_bad_bytes && letter == MARK;
+        let first = match self.skips_comments {
+            true => find_outside_comments(&text, is_bad),
+            false => text.find(is_bad),
+        };
+        let Some(offset) = first else { return Ok(text) };
+        let line = text[..offset].matches('\n').count() + 1;
+        Err(invalid(format!("line {line} {CAUSE}; {HELP}")))
+    }
+
+    /// Reads a file that is to be written again. Its comments have to be text too, or they would lose letters.
+    pub fn read_to_edit(self, path: impl AsRef<Path>) -> io::Result<String> {
+        TextFile { skips_comments: false, ..self }.read(path)
+    }
+
+    /// Reads a file of which only parts are used. The caller checks those parts for bad bytes.
+    pub fn read_lossy(self, path: impl AsRef<Path>) -> io::Result<LossyText> {
         self.read_through(path.as_ref(), |file| Ok(Box::new(file)))
     }
 
-    /// Like [`read`](TextFile::read), for a file that `unpack` may have to decompress.
+    /// Like [`read_lossy`](TextFile::read_lossy), for a file that `unpack` may have to decompress.
     pub fn read_through(
         self,
         path: &Path,
         unpack: fn(File) -> io::Result<Box<dyn Read>>,
-    ) -> io::Result<String> {
+    ) -> io::Result<LossyText> {
         let file = File::open(path)?;
-        let (metadata, TextFile { noun, max_bytes }) = (file.metadata()?, self);
+        let (metadata, TextFile { noun, max_bytes, .. }) = (file.metadata()?, self);
         if metadata.len() > max_bytes {
             return Err(invalid(format!(
                 "{} bytes are too many for {noun}, which has at most {max_bytes}",
                 metadata.len()
             )));
         }
-        let (mut source, mut bytes) = (unpack(file)?.take(max_bytes + 1), Vec::new());
-        source.by_ref().take(SAMPLE_BYTES).read_to_end(&mut bytes)?;
-        // A device may never end. A real log may begin with zero bytes, after it was rotated by truncation.
-        if !metadata.is_file() && bytes.contains(&0) && wide_encoding(&bytes).is_none() {
-            return Err(invalid("it is not text".to_owned()));
-        }
-        source.read_to_end(&mut bytes)?;
+        let mut bytes = Vec::new();
+        unpack(file)?.take(max_bytes + 1).read_to_end(&mut bytes)?;
         if bytes.len() as u64 > max_bytes {
             return Err(invalid(format!("it is too long for {noun}, which has at most {max_bytes} bytes")));
         }
-        decode(bytes)
+        let (text, _, has_bad_bytes) = encoding_rs::UTF_8.decode(&bytes);
+        // Classic Mac OS ends a line with CR.
+        let text = if text.contains('\n') { text.into_owned() } else { text.replace('\r', "\n") };
+        Ok(LossyText { text, has_bad_bytes })
     }
 }
 
@@ -78,94 +98,64 @@ fn invalid(why: String) -> Error {
     Error::new(ErrorKind::InvalidData, why)
 }
 
-/// Recognises UTF-16 and UTF-32, by a byte-order mark or by the zero bytes of ASCII. Returns the bytes in a code
-/// unit, and whether the most significant one comes first.
-fn wide_encoding(bytes: &[u8]) -> Option<(usize, bool)> {
-    match bytes {
-        [0xff, 0xfe, 0, 0, ..] => Some((4, false)),
-        [0, 0, 0xfe, 0xff, ..] => Some((4, true)),
-        [0xff, 0xfe, ..] | [1..=0x7f, 0, 1..=0x7f, 0, ..] => Some((2, false)),
-        [0xfe, 0xff, ..] | [0, 1..=0x7f, 0, 1..=0x7f, ..] => Some((2, true)),
-        _ => None,
-    }
-}
-
-fn decode(bytes: Vec<u8>) -> io::Result<String> {
-    if let Some((_, kind)) = PACKED.iter().find(|(start, _)| bytes.starts_with(start)) {
-        return Err(invalid(format!("it is {kind}; save it as plain text")));
-    }
-    let mut text = match wide_encoding(&bytes) {
-        Some((width, is_big_endian)) => of_wide(&bytes, width, is_big_endian).ok_or_else(|| {
-            invalid(format!("it begins as UTF-{}, but does not go on so; save it as UTF-8", width * 8))
-        })?,
-        None => String::from_utf8(bytes).unwrap_or_else(|error| of_windows_1252(error.as_bytes())),
-    };
-    text.drain(..text.len() - text.trim_start_matches('\u{feff}').len());
-    // DOS ends a file with Ctrl-Z, and classic Mac OS ends a line with CR.
-    text.truncate(text.trim_end_matches('\u{1a}').len());
-    Ok(if text.contains('\n') { text } else { text.replace('\r', "\n") })
-}
-
-fn of_wide(bytes: &[u8], width: usize, is_big_endian: bool) -> Option<String> {
-    let append = |unit: u32, byte: &u8| unit << 8 | u32::from(*byte);
-    let units = bytes.chunks_exact(width).map(|unit| match is_big_endian {
-        true => unit.iter().fold(0, append),
-        false => unit.iter().rev().fold(0, append),
-    });
-    match width {
-        _ if !bytes.len().is_multiple_of(width) => None,
-        2 => char::decode_utf16(units.map(|unit| unit as u16)).map(Result::ok).collect(),
-        _ => units.map(char::from_u32).collect(),
-    }
-}
-
-/// Keeps what is valid UTF-8, because files are often edited with more than one program.
-fn of_windows_1252(bytes: &[u8]) -> String {
-    let letter = |byte: &u8| WINDOWS_1252.chars().nth(usize::from(*byte) - 0x80).unwrap_or(char::from(*byte));
-    bytes
-        .utf8_chunks()
-        .flat_map(|chunk| chunk.valid().chars().chain(chunk.invalid().iter().map(letter)))
-        .collect()
+/// The offset of the first such character in a TOML text.
+fn find_outside_comments(text: &str, is_wanted: impl Fn(char) -> bool) -> Option<usize> {
+    let tokens = toml_parser::Source::new(text).lex();
+    let mut spans = tokens.filter(|token| token.kind() != TokenKind::Comment).map(|token| token.span());
+    spans.find_map(|span| {
+        let inside = text[span.start()..span.end()].find(&is_wanted)?;
+        Some(span.start() + inside)
+    })
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
+    fn file(bytes: &[u8]) -> tempfile::NamedTempFile {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, bytes).unwrap();
+        file
+    }
+
+    fn utf_16(text: &str, bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
+        text.encode_utf16().flat_map(bytes).collect()
+    }
+
     #[test]
     fn a_text_is_the_same_in_every_encoding() {
-        let text = "a = 'größer – 5 €'\nb = 1\n";
+        let text = "a = 'größer – 5 € \u{fffd}'\nb = 1\n";
         let marked = format!("\u{feff}{text}");
-        let mut files =
-            vec![b"a = 'gr\xf6\xdfer \x96 5 \x80'\nb = 1\n\x1a".to_vec(), text.replace('\n', "\r").into()];
-        for text in [text, &marked] {
-            files.push(text.into());
-            files.extend(
-                [u16::to_le_bytes, u16::to_be_bytes]
-                    .map(|bytes| text.encode_utf16().flat_map(bytes).collect()),
-            );
-        }
-        files.extend(
-            [u32::to_le_bytes, u32::to_be_bytes]
-                .map(|bytes| marked.chars().map(u32::from).flat_map(bytes).collect()),
-        );
-        for bytes in files {
-            assert_eq!(decode(bytes.clone()).unwrap(), text, "{bytes:?}");
+        for bytes in [
+            text.into(),
+            text.replace('\n', "\r").into(),
+            utf_16(&marked, u16::to_le_bytes),
+            utf_16(&marked, u16::to_be_bytes),
+            marked.into_bytes(),
+        ] {
+            assert_eq!(TextFile::TRY.read(file(&bytes)).unwrap(), text, "{bytes:?}");
         }
     }
 
     #[test]
-    fn what_is_no_text_is_refused_with_its_cause() {
-        for (bytes, cause) in [
-            (&b"\xff\xfe\x00\xd8"[..], "UTF-16"),
-            (b"\xff\xfea\0b", "UTF-16"),
-            (b"PK\x03\x04", "spreadsheet"),
+    fn bad_bytes_are_refused_with_their_line() {
+        for (kind, bytes, line) in [
+            (TextFile::TRY, &b"# caf\xe9\na = '# caf\xe9'\n"[..], 2),
+            (TextFile::TRY, b"a = '''\n\n# caf\xe9'''\n", 3),
+            (TextFile::TRY, b"\xff\xfea\0\n\0\x00\xd8", 2),
+            (TextFile::TRY, &utf_16("# no mark\na = 1\n", u16::to_le_bytes), 2),
+            (TextFile::PLAN, b"{\n\"a\": 1} # caf\xe9", 2),
         ] {
-            assert!(
-                decode(bytes.to_vec()).is_err_and(|error| error.to_string().contains(cause)),
-                "{bytes:?}"
-            );
+            let error = kind.read(file(bytes)).unwrap_err().to_string();
+            assert!(error.starts_with(&format!("line {line} {CAUSE}")), "{bytes:?}: {error}");
         }
+    }
+
+    #[test]
+    fn a_comment_may_have_bad_bytes_unless_it_is_written_again() {
+        let file = file(b"a = 1 # caf\xe9\n");
+        assert!(TextFile::TRY.read(&file).unwrap().starts_with("a = 1 #"));
+        assert!(TextFile::TRY.read_to_edit(&file).is_err());
     }
 
     #[test]

@@ -57,7 +57,7 @@ pub(crate) fn add_systems(mut catalogue: Catalogue, command: &Command) -> Result
             }
             Err(refused) if is_named => return Err(refused),
             // The folder may hold files of other tools.
-            Err(_) if !TextFile::SYSTEM.read(&path).is_ok_and(|text| text.contains("client")) => {}
+            Err(_) if !TextFile::SYSTEM.read_lossy(&path).is_ok_and(|it| it.text.contains("client")) => {}
             Err(_) => {
                 let path = path.display();
                 print_stderr(&format!(
@@ -126,7 +126,7 @@ fn is_scenario_file(path: &str) -> bool {
     };
     path.ends_with(".toml")
         && shipped_file(path).is_none()
-        && !TextFile::SYSTEM.read(path).is_ok_and(|text| text.split(['\r', '\n']).any(is_client))
+        && !TextFile::SYSTEM.read_lossy(path).is_ok_and(|it| it.text.split(['\r', '\n']).any(is_client))
 }
 
 fn add_typed(all: &mut BTreeMap<String, Found>, name: String, typed: &str) -> Result<(), Refused> {

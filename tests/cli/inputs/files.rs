@@ -34,16 +34,15 @@ fn a_try_file_may_be_utf_16() {
 #[cfg(unix)]
 fn a_file_without_an_end_is_refused() {
     let project = TempProject::new();
-    project.write("lock.toml", format!("{ADVICE}environment.pause.from = '/dev/zero'"));
     for link in ["zero/a.toml", ".config/fencepost.toml"] {
         std::fs::create_dir(project.path(link).with_file_name("")).unwrap();
         std::os::unix::fs::symlink("/dev/zero", project.path(link)).unwrap();
     }
-    for args in ["advise /dev/zero", "try /dev/zero", "advise lock.toml", "run trivial"] {
-        project.run(args).expect(254, &["cannot be read", "it is not text"]);
+    for args in ["advise /dev/zero", "try /dev/zero", "run trivial"] {
+        project.run(args).expect(254, &["cannot be read", "it is too long"]);
     }
     std::fs::remove_file(project.path(".config/fencepost.toml")).unwrap();
-    project.run("run zero").expect(254, &["it is not text"]);
+    project.run("run zero").expect(254, &["it is too long"]);
 }
 
 #[test]

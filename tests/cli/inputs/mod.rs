@@ -1,5 +1,6 @@
 //! Tests the command line on files and arguments as users really have them.
 
+mod bad_bytes;
 mod files;
 mod incomplete;
 mod text;

@@ -23,9 +23,6 @@ pub(super) fn open<'a>(
     for length in PEEK_BYTES {
         let peeked = source.by_ref().take((length - head.len()) as u64).read_to_end(&mut head);
         peeked.map_err(|error| unreadable(first_line, &error))?;
-        if head.starts_with("\u{feff}".as_bytes()) {
-            head[..3].fill(b' ');
-        }
         format = format.or_else(|| detect(&String::from_utf8_lossy(&head), options));
         if format.is_some() || head.len() < length || head.contains(&0) {
             break;

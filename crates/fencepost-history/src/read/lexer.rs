@@ -161,7 +161,7 @@ impl<R: BufRead> Lexer<R> {
         if word.is_empty() {
             return Err(self.refuse("there is a letter that begins no value"));
         }
-        Ok(Self::decode(word))
+        Ok(String::from_utf8_lossy(&word).into_owned())
     }
 
     fn grow(&mut self, text: &mut Vec<u8>, byte: u8) -> Result<(), ReadError> {
@@ -175,12 +175,6 @@ impl<R: BufRead> Lexer<R> {
         Ok(())
     }
 
-    /// Decodes UTF-8, or else Latin-1.
-    fn decode(text: Vec<u8>) -> String {
-        String::from_utf8(text)
-            .unwrap_or_else(|latin| latin.as_bytes().iter().map(|byte| char::from(*byte)).collect())
-    }
-
     fn text(&mut self) -> Result<Token, ReadError> {
         self.skip(b'"');
         let (begun, mut text) = (self.line, Vec::new());
@@ -191,7 +185,7 @@ impl<R: BufRead> Lexer<R> {
             self.token_line = self.line;
             self.skip(byte);
             match byte {
-                b'"' => return Ok(Token::Text(Self::decode(text))),
+                b'"' => return Ok(Token::Text(String::from_utf8_lossy(&text).into_owned())),
                 b'\\' => self.escape(&mut text)?,
                 byte => self.grow(&mut text, byte)?,
             }

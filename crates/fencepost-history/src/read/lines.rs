@@ -207,7 +207,7 @@ impl<R: BufRead> Lines<R> {
     }
 }
 
-/// Decodes a line as UTF-8, or else as Latin-1. Drops colours and the byte-order mark of a joined file.
+/// Decodes a line as UTF-8. Drops colours and the byte-order mark of a joined file.
 pub(super) fn decode(number: u64, line: &[u8], text: &mut String) -> Result<(), ReadError> {
     // A log that was truncated while it was open begins with zero bytes.
     let bytes = &line[line.iter().take_while(|byte| **byte == 0).count()..];
@@ -220,14 +220,7 @@ pub(super) fn decode(number: u64, line: &[u8], text: &mut String) -> Result<(), 
         return Err(ReadError::new(number, message, "give one event in each line"));
     }
     text.clear();
-    match std::str::from_utf8(bytes) {
-        Ok(utf8) => text.push_str(utf8.trim_start_matches('\u{feff}')),
-        // The line is cut off inside a character.
-        Err(error) if error.error_len().is_none() && !bytes[..error.valid_up_to()].is_ascii() => {
-            text.push_str(&String::from_utf8_lossy(bytes));
-        }
-        Err(_) => text.extend(bytes.iter().map(|byte| char::from(*byte))),
-    }
+    text.push_str(String::from_utf8_lossy(bytes).trim_start_matches('\u{feff}'));
     if text.contains('\x1b') {
         let is_parameter = |letter: char| letter.is_ascii_digit() || letter == ';';
         let mut pieces = text.split("\x1b[");

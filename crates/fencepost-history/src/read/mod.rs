@@ -11,6 +11,7 @@
 //! sort. If it cannot read a record, it fails and names the line. No file can make it panic, or keep more
 //! than [`limits`] allow. [`Reader::notes`] says what it inferred and left out.
 
+mod bad_bytes;
 mod calendar;
 mod clock;
 mod detect;

@@ -94,7 +94,7 @@ fn every_form_and_order_gives_the_same_events() {
                 1 => file.sort_by_key(|event| &event.1),
                 _ => {}
             }
-            let mut text = format!("{}{header}\n", if rng.percent(20) { "\u{feff}" } else { "" });
+            let mut text = format!("{header}\n");
             for event in file {
                 let other = OTHER_LINES[rng.below(OTHER_LINES.len() as u64) as usize];
                 // Any four words would be a row of the table without separators.

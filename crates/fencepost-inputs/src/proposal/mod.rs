@@ -37,6 +37,8 @@ pub struct TryProposal {
     /// The commands that compile the program.
     pub build: Vec<String>,
     pub notes: Vec<String>,
+    /// The lines of the project's files with bytes that are not text. They matter only if a value comes from them.
+    pub bad_lines: Vec<String>,
 }
 
 impl TryProposal {
@@ -56,7 +58,7 @@ impl TryProposal {
         ] {
             read(&mut files, &mut proposal);
         }
-        TryProposal { notes: files.notes, ..proposal }
+        TryProposal { notes: files.notes, bad_lines: Vec::from_iter(files.bad_lines), ..proposal }
     }
 
     fn start_with(&mut self, file: &str, words: &[impl AsRef<str>]) {

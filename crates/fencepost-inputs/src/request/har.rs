@@ -5,6 +5,7 @@ use super::curl::add_cookie;
 use super::message::{self, Headers, Url, header, media_type};
 use super::session::Budget;
 use base64::prelude::{BASE64_STANDARD_NO_PAD, Engine};
+use fencepost_model::bad_bytes::{CAUSE, HELP};
 use fencepost_wire::http::{Exchange, WholeResponse};
 use percent_encoding::percent_decode;
 use serde::Deserialize;
@@ -26,7 +27,9 @@ pub(super) fn read(source: impl Read, folder: &Path) -> Result<Vec<Exchange>, St
         false => error.to_string(),
     };
     match (result.and_then(|()| json.end()), entries.state) {
-        (_, State::Refused(why)) => return Err(why),
+        (Err(error), State::Refused(why)) => {
+            return Err(format!("{why} (the entry ends in line {})", error.line()));
+        }
         (Err(error), State::At(number)) => return Err(format!("entry {number}: {}", cause(error))),
         (Err(error), _) => return Err(cause(error)),
         (Ok(()), State::Before) => {
@@ -125,6 +128,12 @@ struct Text<const MAX: usize = { usize::MAX }>(Vec<u8>);
 impl Text {
     fn string(&self) -> String {
         String::from_utf8_lossy(&self.0).into_owned()
+    }
+
+    /// Half of a character, which JSON writes as `\ud83d`, does not count.
+    fn has_bad_bytes(&self) -> bool {
+        let Err(error) = std::str::from_utf8(&self.0) else { return false };
+        !matches!(self.0[error.valid_up_to()..], [0xed, 0xa0..=0xbf, ..])
     }
 }
 
@@ -234,7 +243,18 @@ impl Entry {
 }
 
 impl Request {
+    fn has_bad_bytes(&self) -> bool {
+        let content = self.post_data.as_ref();
+        let lists = [self.headers.as_ref(), self.cookies.as_ref(), content.and_then(|it| it.params.as_ref())];
+        let mut fields = lists.into_iter().flatten().flatten();
+        fields.any(|it| it.name.has_bad_bytes() || it.value.has_bad_bytes())
+            || content.is_some_and(|it| it.text.has_bad_bytes())
+    }
+
     fn exchange(self, folder: &Path) -> Result<Exchange, String> {
+        if self.has_bad_bytes() {
+            return Err(format!("its request {CAUSE}; {HELP}"));
+        }
         let (mut headers, mut is_chunked) = (Headers::new(), false);
         for (name, value) in lines(self.headers) {
             match name.to_ascii_lowercase().as_str() {

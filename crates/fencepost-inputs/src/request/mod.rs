@@ -7,7 +7,6 @@ mod har;
 mod hosts;
 mod message;
 mod session;
-mod utf16;
 pub(super) mod words;
 
 pub use session::session_file;

@@ -59,7 +59,14 @@ pub struct LoadedJob {
 }
 
 pub fn is_job(path: &Path) -> bool {
-    path.is_file() && TextFile::ADVICE.read(path).is_ok_and(|text| is_job_file(&text))
+    path.is_file() && is_job_file(&skimmed(path))
+}
+
+/// The text by which a file's kind is told; empty if it cannot be read. A job file in a wrong encoding has to be
+/// found too, so that it fails its check instead of being left out.
+pub fn skimmed(path: &Path) -> String {
+    let text = TextFile::ADVICE.read_lossy(path).map(|it| it.text);
+    text.unwrap_or_default().replace('\0', "")
 }
 
 pub fn read_text(path: &Path) -> Result<String, Refused> {
@@ -92,7 +99,7 @@ impl LoadedJob {
         let resolved = references.resolve(text, label);
         let log = |name: &str| {
             let log = TextFile::LOG.read_through(&path.with_file_name("").join(name), unpacked);
-            log.map(String::into_bytes).map_err(|error| error.to_string())
+            log.map(|it| it.text.into_bytes()).map_err(|error| error.to_string())
         };
         let mut file = parse_job(&path.display().to_string(), &resolved.text, &vocabulary, &log)
             .map_err(|errors| errors.moved_to(text, |error| resolved.relocate(error)))?;

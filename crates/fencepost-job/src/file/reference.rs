@@ -1,5 +1,6 @@
 //! `{ from = FILE, key = KEY }` in a job file, and what is found there.
 
+use fencepost_model::bad_bytes;
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
@@ -81,6 +82,10 @@ pub(super) struct Problem {
 }
 
 impl Problem {
+    pub fn of_bad_bytes(line: usize) -> Problem {
+        Problem::new(format!("cannot be read: line {line} {}", bad_bytes::CAUSE), bad_bytes::HELP)
+    }
+
     pub fn new(why: impl Into<String>, help: &'static str) -> Problem {
         Problem { why: why.into(), help }
     }

@@ -3,6 +3,7 @@
 use super::keys::{Entry, entries};
 use super::reference::{OtherPlace, Place, Problem, Reading, Reference};
 use super::typed_value::{kind_of, typed};
+use fencepost_model::bad_bytes;
 use fencepost_scenario::{Diagnostic, Diagnostics, Vocabulary};
 use fencepost_sweep::Refused;
 use serde::Deserialize;
@@ -150,7 +151,11 @@ impl ReadReference {
         let Reading { text, mut place, note, others } =
             read(&folder, &reference, selector).map_err(of_source)?;
         let kind = kind_of(&keys, vocabulary);
-        let value = typed(&text, &reference, kind).map_err(of_source)?;
+        let value_of = |text: &str, place: &Place| match text.contains(bad_bytes::MARK) {
+            true => Err(Problem::of_bad_bytes(place.line)),
+            false => typed(text, &reference, kind),
+        };
+        let value = value_of(&text, &place).map_err(of_source)?;
         if place.key.is_empty() {
             place.key = keys.join(".");
         }
@@ -165,7 +170,7 @@ impl ReadReference {
             note,
         };
         for OtherPlace { label, place, text } in others {
-            match text.and_then(|text| typed(&text, &reference, kind)) {
+            match text.and_then(|text| value_of(&text, &place)) {
                 Ok(value) => read.add_override(&label, PlacedValue { value, place }),
                 Err(Problem { why, .. }) => read.unreadable.push(UncheckedPlace { place, why }),
             }

@@ -1,6 +1,6 @@
 //! Reads measured times: quantiles, or the pauses in a garbage collection log or a list.
 
-use crate::gc_log::is_gc_log;
+use crate::gc_log::{is_gc_log, line_with_bad_number};
 use crate::keys::{LONGEST, QUANTILES};
 use crate::quantiles::{Point, WHOLE, points};
 use crate::read;
@@ -185,7 +185,12 @@ fn read_all(
                 continue;
             }
         };
-        let list = if is_gc_log(&part) { Ok(None) } else { parse_pause_list(&part, options) };
+        let mut list = if is_gc_log(&part) { Ok(None) } else { parse_pause_list(&part, options) };
+        if matches!(list, Ok(None))
+            && let Some(line) = line_with_bad_number(&part)
+        {
+            list = Err(PauseListError::of_bad_bytes(line));
+        }
         match list {
             Ok(Some(list)) => {
                 let without_unit = || parse_pause_list(&part, PauseListOptions { unit: None, ..options });

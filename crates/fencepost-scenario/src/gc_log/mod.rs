@@ -24,8 +24,10 @@ use crate::keys::DAY;
 use crate::words;
 use classic::Entry;
 use fencepost_model::Span;
+use fencepost_model::bad_bytes::MARK;
 use regex::Regex;
 use stamp::{Clock, LogFormat};
+use std::sync::LazyLock;
 
 /// How much longer, due to rounding, a GC pause can appear than the stop-the-world period that contains it.
 const ROUNDING: Span = Span::from_millis(1);
@@ -91,6 +93,19 @@ pub(crate) fn is_gc_log(log: &[u8]) -> bool {
         reader.log.pause_lines > 0
     });
     has_pause || reader.end().pause_lines > 0
+}
+
+/// The number of the first line in which bad bytes touch a number that may be a pause.
+pub(crate) fn line_with_bad_number(log: &[u8]) -> Option<usize> {
+    static BAD_NUMBER: LazyLock<Regex> = LazyLock::new(|| pattern(&format!(r"\d ?{MARK}|{MARK}\d")));
+    let may_be_pause = |line: &str| {
+        let alone = parse_gc_log(line.replace(MARK, " ").as_bytes());
+        alone.pause_lines + alone.unreadable_lines > 0
+    };
+    // A list whose numbers are all damaged is not recognised as one.
+    let is_log = is_gc_log(log);
+    let index = lines(log).position(|line| BAD_NUMBER.is_match(&line) && (!is_log || may_be_pause(&line)))?;
+    Some(index + 1)
 }
 
 #[derive(Default)]

@@ -10,7 +10,7 @@ mod value;
 use crate::gc_log::date_in;
 use crate::keys::DAY;
 use crate::{GcLog, words};
-use fencepost_model::Span;
+use fencepost_model::{Span, bad_bytes};
 use table::{Row, Table};
 use value::{DecimalMark, Value, unit_of};
 
@@ -37,14 +37,23 @@ impl PauseListError {
     fn at(row: &Row, cause: impl Into<String>, help: impl Into<String>) -> PauseListError {
         PauseListError { line: row.line, cause: cause.into(), help: help.into() }
     }
+
+    pub(crate) fn of_bad_bytes(line: usize) -> PauseListError {
+        PauseListError { line, cause: format!("it {}", bad_bytes::CAUSE), help: bad_bytes::HELP.to_owned() }
+    }
 }
 
 /// Reads a list or a table of pauses. Returns `None` if the text is neither, as a garbage collection log is.
 pub fn parse_pause_list(list: &[u8], options: PauseListOptions<'_>) -> Result<Option<GcLog>, PauseListError> {
     let Some(table) = Table::of(list)? else { return Ok(None) };
-    let column = column::choose(&table, options.column)?;
-    let unit = unit(&table, column, options.unit)?;
+    let column = column::choose(&table, options.column).or_else(|error| {
+        // Bad bytes in a heading may be why no column was found.
+        check_bytes(&table.header, 0..table.headings().len())?;
+        Err(error)
+    })?;
     let unit_column = table.headings().iter().position(|heading| heading.eq_ignore_ascii_case("unit"));
+    check_bytes(table.header.iter().chain(&table.rows), unit_column.into_iter().chain([column]))?;
+    let unit = unit(&table, column, options.unit)?;
     let cells = table.rows.iter().map(|row| row.cell(column));
     let mark = DecimalMark::of(cells, table.has_semicolons);
     let mut pauses = Vec::new();
@@ -62,6 +71,15 @@ pub fn parse_pause_list(list: &[u8], options: PauseListOptions<'_>) -> Result<Op
         pauses,
         ..GcLog::default()
     }))
+}
+
+/// Fails if a cell in these rows and columns has bytes that are not text.
+fn check_bytes<'a>(
+    rows: impl IntoIterator<Item = &'a Row>,
+    columns: impl Iterator<Item = usize> + Clone,
+) -> Result<(), PauseListError> {
+    let is_bad = |row: &&Row| columns.clone().any(|column| row.cell(column).contains(bad_bytes::MARK));
+    rows.into_iter().find(is_bad).map_or(Ok(()), |row| Err(PauseListError::of_bad_bytes(row.line)))
 }
 
 /// The unit of bare numbers, from the column's heading or from the user. Fails if the two differ.

@@ -125,8 +125,6 @@ impl ScenarioSource {
         parse_file(&self.id, &self.path, &self.read()?, vocabulary)
     }
 
-    /// Reads the file, in any encoding that [`TextFile`] knows.
-    ///
     /// Fails if the file cannot be read or is too large for a scenario.
     pub fn read(&self) -> Result<Cow<'static, str>, Refused> {
         match &self.location {

@@ -1,6 +1,6 @@
 //! Finds the job files of a repository.
 
-use fencepost_job::file::{is_job, keys, read_text};
+use fencepost_job::file::{is_job, keys, skimmed};
 use fencepost_scenario::keys::JOB_KEYS;
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::RUN_FILE;
@@ -33,7 +33,7 @@ fn below(prefix: &str) -> Vec<String> {
 }
 
 fn is_for_compare(path: &Path) -> bool {
-    let all = keys::entries(&read_text(path).unwrap_or_default());
+    let all = keys::entries(&skimmed(path));
     let has = |key: &str| all.iter().any(|entry| entry.path.join(".") == key);
     has("variant") || has("lock") && JOB_KEYS.into_iter().any(has)
 }

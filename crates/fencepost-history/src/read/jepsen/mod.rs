@@ -30,7 +30,7 @@ use super::limits::{KEYS, OWNERS, WORDS};
 use super::notes::{Notes, shortened, too_many};
 use super::options::{EventOrder, ReadOptions};
 use super::sorting::time_goes_back;
-use super::{File, Format, LOOKAHEAD_EVENTS, OtherGuess, ReadError, number};
+use super::{File, Format, LOOKAHEAD_EVENTS, OtherGuess, ReadError, bad_bytes, number};
 use crate::{Action, Atom, CallValue, HistoryEvent, HistoryOwnerId, NameTable, ObjectId, Phase, Stamp};
 use locks::LockNames;
 use records::{Found, Records};
@@ -240,6 +240,7 @@ impl<'a> JepsenReader<'a> {
             return Err(refuse(stamp.line, format!("process {process} has a call in flight already")));
         }
         let Some(action) = calls::action(record, &self.records.options) else {
+            bad_bytes::check(stamp.line, calls::name(record))?;
             let call = shortened(calls::name(record));
             let message = format!("`{call}` is not a call of a lock, a register or a set");
             let help = "say what it is with --op OP=WORD, where OP is acquired, extended, released or skip";
@@ -326,6 +327,7 @@ impl<'a> JepsenReader<'a> {
     }
 
     fn lock(&mut self, line: u64, name: &str) -> Result<ObjectId, ReadError> {
+        bad_bytes::check(line, name)?;
         self.keys.number(name).map(ObjectId).ok_or_else(|| too_many(line, "keys", KEYS))
     }
 
@@ -360,6 +362,7 @@ impl<'a> JepsenReader<'a> {
         if let Some(named) = self.named(line, process, value)? {
             return Ok(named);
         }
+        bad_bytes::check(line, uid(value).unwrap_or_default())?;
         let by_uid = uid(value).and_then(|uid| self.uids.get(uid));
         if let Some(known) = self.clients.get(&process).or(by_uid) {
             return Ok(*known);
@@ -382,6 +385,7 @@ impl<'a> JepsenReader<'a> {
     }
 
     fn name(&mut self, line: u64, name: &str) -> Result<HistoryOwnerId, ReadError> {
+        bad_bytes::check(line, name)?;
         self.owners.number(name).map(HistoryOwnerId).ok_or_else(|| too_many(line, "owners", OWNERS))
     }
 
@@ -406,7 +410,9 @@ impl<'a> JepsenReader<'a> {
             Form::Nil => Ok(Atom::Nil),
             Form::Int(number) => Ok(Atom::Int(*number)),
             other => {
-                let word = self.words.number(&to_text(other));
+                let text = to_text(other);
+                bad_bytes::check(line, &text)?;
+                let word = self.words.number(&text);
                 word.map(Atom::Word).ok_or_else(|| too_many(line, "values", WORDS))
             }
         }

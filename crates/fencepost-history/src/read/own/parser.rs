@@ -15,7 +15,8 @@ use crate::read::limits::LINE_BYTES;
 use crate::read::lines::Lines;
 use crate::read::notes::shortened;
 use crate::read::options::ReadOptions;
-use crate::read::{ReadError, Source};
+use crate::read::{ReadError, Source, bad_bytes};
+use fencepost_model::bad_bytes::MARK;
 use fencepost_model::format_number;
 use std::rc::Rc;
 
@@ -316,6 +317,9 @@ impl Parser {
             };
             return Err(ReadError::new(piece.line, message, SKIP_HELP));
         }
+        if !is_cut && piece.text.contains(MARK) {
+            check_bytes(piece, &meaning, &roles)?;
+        }
         match meaning {
             Ok(Meaning::Event(entry)) if !is_cut => self.found.add(piece.line, piece.is_row, &entry, fields),
             Ok(Meaning::Event(entry)) if self.found.first == Some(presence(&entry)) => {
@@ -377,6 +381,29 @@ impl Parser {
             false => self.found.notes.add(Some(piece.line), message),
         }
         Ok(())
+    }
+}
+
+/// Fails if a name or value of an event has bytes that are not text. The rest of its line may have them.
+fn check_bytes(
+    Piece { line, text, .. }: Piece<'_>,
+    meaning: &Result<Meaning<'_>, ReadError>,
+    roles: &Roles<'_>,
+) -> Result<(), ReadError> {
+    match meaning {
+        Ok(Meaning::Event(entry)) => {
+            let (who, lock, origin) = (entry.who.as_deref(), entry.lock.as_deref(), &entry.origin);
+            let thread = who.is_none().then_some(&*origin.thread);
+            let names = [who, lock, entry.if_version, Some(&origin.process), thread];
+            names.into_iter().flatten().try_for_each(|name| bad_bytes::check_in(line, name, text))
+        }
+        Ok(Meaning::Skipped) => Ok(()),
+        Ok(_) if !roles.has(Role::Who) && !roles.has(Role::Lock) => Ok(()),
+        // Bad bytes may be why the op was not understood.
+        _ => {
+            let mut words = roles.all(Role::Op).filter(|(_, op)| !op.value.contains(' '));
+            words.try_for_each(|(_, op)| bad_bytes::check(line, &op.value))
+        }
     }
 }
 

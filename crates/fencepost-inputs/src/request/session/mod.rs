@@ -2,12 +2,14 @@
 
 use super::curl::Curl;
 use super::words::{self, Commands, Unreadable};
-use super::{har, hosts, utf16};
+use super::{har, hosts};
+use fencepost_model::bad_bytes::{CAUSE, HELP, MARK};
 use fencepost_sweep::store::quoted;
-use fencepost_sweep::{Refused, TextFile};
+use fencepost_sweep::text_stream::decoded;
+use fencepost_sweep::{LossyText, Refused, TextFile};
 use fencepost_wire::http::Exchange;
 use std::fs::File;
-use std::io::{self, BufReader, Read};
+use std::io::{self, Read};
 use std::path::Path;
 
 const MAX_HAR_MB: u64 = 500;
@@ -31,7 +33,7 @@ pub fn session_file(text: &str) -> Result<Option<Vec<Exchange>>, Refused> {
         Ok(_) => return Err(refuse("it is not a file".to_owned())),
         Err(error) => return Err(refuse(error.to_string())),
     };
-    let open = || utf16::as_utf8(BufReader::new(File::open(path)?));
+    let open = || File::open(path).map(decoded);
     let start = open().and_then(beginning).map_err(|error| refuse(error.to_string()))?;
     let is_har = start.trim_ascii().strip_prefix(b"{").is_some_and(|it| it.trim_ascii().starts_with(b"\""));
     // On some file systems, every file is executable.
@@ -43,11 +45,14 @@ pub fn session_file(text: &str) -> Result<Option<Vec<Exchange>>, Refused> {
         let size = metadata.len().div_ceil(1 << 20);
         return Err(refuse(format!("it has {size} MB, and the limit is {max_mb} MB")));
     }
+    if start.contains(&0) {
+        return Err(refuse(format!("it {CAUSE}; {HELP}")));
+    }
     let all = if is_har {
         let source = open().map_err(|error| refuse(error.to_string()))?;
         har::read(source, path.parent().unwrap_or(path)).map_err(refuse)?
     } else {
-        let list = TextFile::LOG.read(path).map_err(|error| refuse(error.to_string()))?;
+        let list = TextFile::LOG.read_lossy(path).map_err(|error| refuse(error.to_string()))?;
         curl_list(&list).map_err(|error| match error {
             ListError::Script(why) if !ends_with(&[".har", ".json"]) => Refused::bad(
                 format!("the session {text} is not a plain list of curl commands: {why}"),
@@ -117,7 +122,7 @@ enum ListError {
     Invalid(String),
 }
 
-fn curl_list(text: &str) -> Result<Vec<Exchange>, ListError> {
+fn curl_list(LossyText { text, has_bad_bytes }: &LossyText) -> Result<Vec<Exchange>, ListError> {
     let (mut all, mut budget) = (Vec::new(), Budget::default());
     for (line, words) in Commands::new(text) {
         let script = |why: String| ListError::Script(format!("line {line}: {why}"));
@@ -126,6 +131,10 @@ fn curl_list(text: &str) -> Result<Vec<Exchange>, ListError> {
             Unreadable::OpenQuote => invalid(why.to_string()),
             Unreadable::NeedsShell(_) => script(why.to_string()),
         })?;
+        let has_mark = |word: &Vec<u8>| word.utf8_chunks().any(|it| it.valid().contains(MARK));
+        if *has_bad_bytes && words.iter().any(has_mark) {
+            return Err(invalid(format!("the command {CAUSE}; {HELP}")));
+        }
         if !words::is_curl(&words[0]) {
             return Err(script("the command is not curl".to_owned()));
         }

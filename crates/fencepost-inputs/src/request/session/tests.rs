@@ -198,3 +198,23 @@ fn too_many_bytes_are_refused_with_the_limit() {
     exchange.request.body = vec![0; 1 << 20];
     assert_eq!((0..).take_while(|_| budget.spend(&exchange).is_ok()).count(), MAX_KEPT_MB);
 }
+
+#[test]
+fn bad_bytes_are_refused_only_in_a_request() {
+    let latin_1 = |text: &str| Vec::from_iter(text.chars().map(|letter| letter as u8));
+    assert!(read("list", latin_1("# café\ncurl localhost/a")).is_ok());
+    assert!(read("list", "curl localhost/a -d \u{fffd}").is_ok());
+    let error = read("list", latin_1("curl localhost/a\ncurl localhost/b -d café")).unwrap_err();
+    assert!(error.contains(&format!("line 2: the command {CAUSE}")), "{error}");
+
+    let recorded = |path, value| read("a.har", latin_1(&har(&[with(path, value)]).replacen('{', "{\n", 1)));
+    assert!(recorded("comment", json!("café")).is_ok());
+    assert!(recorded("response.content.text", json!("café")).is_ok());
+    for (path, value) in
+        [("request.postData.text", json!("café")), ("request.headers", fields(&[("a", "café")]))]
+    {
+        let error = recorded(path, value).unwrap_err();
+        assert!(error.contains(CAUSE) && error.contains("line 2"), "{error}");
+    }
+    assert!(recorded("request.url", json!("http://localhost/café")).unwrap_err().contains("line 2"));
+}

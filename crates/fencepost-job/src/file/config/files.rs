@@ -3,6 +3,7 @@
 use super::formats::{Format, Setting};
 use super::placeholder::names_in;
 use crate::file::reference::{Place, Problem};
+use fencepost_model::bad_bytes::MARK;
 use fencepost_sweep::TextFile;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -119,7 +120,7 @@ pub(super) fn add_relevant(
 
 /// `None` for a job file, and for a file that lacks a word of each name. So unrelated files need not be valid.
 fn read_if_relevant(path: &Path, names: &BTreeSet<String>) -> Result<Option<ConfigFile>, Problem> {
-    let text = read(path)?;
+    let text = read(path, names)?;
     let all_letters = letters(&text);
     let is_mentioned = |name: &String| {
         name.split(|it: char| !it.is_alphanumeric()).all(|it| all_letters.contains(&letters(it)))
@@ -142,9 +143,19 @@ fn is_job(file: &ConfigFile) -> bool {
         && has(|key| matches!(key, ["job" | "floor" | "variant", _, ..]))
 }
 
-pub(super) fn read(path: &Path) -> Result<String, Problem> {
+/// Fails if bad bytes would hide one of these keys. Those in a value are found when it is used.
+pub(super) fn read(path: &Path, keys: &BTreeSet<String>) -> Result<String, Problem> {
     let help = "paths are relative to the folder of the job file";
-    TextFile::APPLICATION.read(path).map_err(|error| Problem::new(format!("cannot be read: {error}"), help))
+    let file = TextFile::APPLICATION.read_lossy(path);
+    let text = file.map_err(|error| Problem::new(format!("cannot be read: {error}"), help))?.text;
+    let parts = keys.iter().flat_map(|key| key.split('.')).filter(|part| !part.is_ascii());
+    let damaged =
+        Vec::from_iter(parts.map(|part| part.replace(|it: char| !it.is_ascii(), &MARK.to_string())));
+    let is_bad = |line: &str| line.contains('\0') || damaged.iter().any(|part| line.contains(part));
+    match text.lines().position(is_bad) {
+        Some(index) => Err(Problem::of_bad_bytes(index + 1)),
+        None => Ok(text),
+    }
 }
 
 #[cfg(test)]

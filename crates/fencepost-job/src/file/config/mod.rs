@@ -60,7 +60,11 @@ fn unlisted_folder(error: std::io::Error) -> Problem {
 
 /// A pattern reads any file as source code.
 fn named_file(path: &Path, selector: Selector<'_>) -> Result<ConfigFile, Problem> {
-    let text = files::read(path)?;
+    let keys = match selector {
+        Selector::Key(key) => BTreeSet::from([key.to_owned()]),
+        Selector::Pattern(_) => BTreeSet::new(),
+    };
+    let text = files::read(path, &keys)?;
     let key = match (Format::of(path), selector) {
         (Some(format), Selector::Key(_)) => return ConfigFile::parse(path, text, format),
         (None, Selector::Key(key)) => key,

@@ -6,7 +6,9 @@ use fencepost_job::file::{FILE, read_text};
 use fencepost_job::{JobAnswer, MistakeResult, OperationEffect, Request, ServerLoss};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
 use fencepost_sweep::store::StoredRow;
-use fencepost_sweep::{Catalogue, OutputFolder, Refused, SCENARIO_FOLDER, SelectedScenario, Selection};
+use fencepost_sweep::{
+    Catalogue, OutputFolder, Refused, SCENARIO_FOLDER, SelectedScenario, Selection, TextFile,
+};
 use std::path::Path;
 
 /// Writes a new job file to the folder, or the accepted floors to the user's own.
@@ -25,7 +27,11 @@ pub(super) fn save_job_file(
         return Err(Refused::bad(format!("`{}` was changed during the run", result.file), "run it again"));
     }
     if let Some(text) = &result.accepted_text {
-        save(&guard.job.path, text)?;
+        let path = &guard.job.path;
+        let unchanged =
+            |error| Refused::unreadable(path, error, "then run it again, so that it can be updated");
+        TextFile::ADVICE.read_to_edit(path).map_err(unchanged)?;
+        save(path, text)?;
         print_stderr(&format!("Updated  {}\n", result.file));
     }
     Ok(())

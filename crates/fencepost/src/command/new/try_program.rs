@@ -3,6 +3,7 @@
 use super::CreatedFiles;
 use crate::typed_command::quoted_path;
 use fencepost_inputs::proposal::{Proposed, TryProposal};
+use fencepost_model::bad_bytes;
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::quoted;
 use std::path::{Path, PathBuf};
@@ -33,7 +34,12 @@ pub(super) fn write(
     proposal: &TryProposal,
     created: &mut CreatedFiles,
 ) -> Result<(), Refused> {
-    created.write(path, text(program, proposal))?;
+    let text = text(program, proposal);
+    if text.contains(bad_bytes::MARK) && !proposal.bad_lines.is_empty() {
+        let lines = proposal.bad_lines.join(" or ");
+        return Err(Refused::bad(format!("a value in {lines} {}", bad_bytes::CAUSE), bad_bytes::HELP));
+    }
+    created.write(path, text)?;
     if let Some(found) = proposal.program.as_ref().filter(|_| program.is_empty()) {
         let words: Vec<String> = found.value.iter().map(|word| quoted(word)).collect();
         created.found(&format!("the program `{}`", words.join(" ")), &found.file);

@@ -97,7 +97,7 @@ fn is_thorough(row: &StoredRow) -> bool {
 /// Writes changes into a scenario file. Fails if the file has changed since it was run.
 fn write(catalogue: &Catalogue, row: &StoredRow, changes: &[ExpectationChange]) -> Result<(), Refused> {
     let (id, path, digest) = (&row.head.scenario, &row.of.path, row.of.digest);
-    let text = TextFile::SCENARIO.read(path).map_err(|error| {
+    let text = TextFile::SCENARIO.read_to_edit(path).map_err(|error| {
         let help = "only scenario files can be changed, not built-in scenarios";
         Refused::unreadable(path, error, help)
     })?;
