@@ -90,8 +90,6 @@ fencepost_model::named! {
         MixedOrders = "mixed-orders",
         /// a copy wrote something that it writes only when it meets another, such as a log of refusals
         SideWrite = "side-write",
-        /// the former name for damage in a key with an expiry
-        StaleKey = "stale-key",
         /// the copy that met a fault never answered
         NoAnswer = "no-answer",
         /// after a fault, a scheduler fires nothing for one tick or more

@@ -76,9 +76,6 @@ pub struct TryFinding {
     pub cure: Topic,
     /// The names with which a try file accepts or forbids this finding, such as `no-lock:orders`.
     pub names: Vec<String>,
-    /// The names that earlier releases gave this finding. A try file may still use them.
-    #[serde(default)]
-    pub former_names: Vec<String>,
     /// Whether this is damage that the try file accepts. It does not count as harm.
     pub is_accepted: bool,
     /// The bad luck that the finding needs; `None` if only `after` says so.

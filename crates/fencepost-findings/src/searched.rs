@@ -164,7 +164,6 @@ impl Found {
             picture: String::new(),
             cure: matches!(self.cause, Some(Cause::LeaseRanOut | Cause::LockLost) if !self.situation.has_workers).then_some("fencing"),
             names: self.names.clone(),
-            former_names: self.former_names.clone(),
             needs: Some(self.trigger.sentence()),
             why: self.cause.map(|cause| why(cause).to_owned()),
             remedy: self.cause.map(|cause| cause.cure(&self.situation)),

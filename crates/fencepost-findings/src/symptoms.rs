@@ -95,7 +95,7 @@ fn noted(note: Note, names: &str) -> String {
         Note::ExtraSuccess => format!(
             "the answers are {names}, with more successes than without overlap; the further one changed nothing and was given no value"
         ),
-        Note::OtherAnswers | Note::StaleKey | Note::SkippedTick => note.meaning().to_owned(),
+        Note::OtherAnswers | Note::SkippedTick => note.meaning().to_owned(),
     }
 }
 

@@ -410,7 +410,6 @@ pub struct Found {
     pub cause: Option<Cause>,
     pub symptom: Symptom,
     pub names: Vec<String>,
-    pub former_names: Vec<String>,
     pub fails: bool,
     pub trigger: Trigger,
     /// The kinds of faults with which a search finds this again; empty for an order.

@@ -121,12 +121,9 @@ fn findings(parts: &[TryPart]) -> Vec<TryFinding> {
     for (_, finding) in all {
         match joined.iter_mut().find(|known| cause(known) == cause(finding)) {
             Some(known) => {
-                for (all, names) in
-                    [(&mut known.names, &finding.names), (&mut known.former_names, &finding.former_names)]
-                {
-                    let new: Vec<_> = names.iter().filter(|name| !all.contains(name)).cloned().collect();
-                    all.extend(new);
-                }
+                let new =
+                    Vec::from_iter(finding.names.iter().filter(|it| !known.names.contains(it)).cloned());
+                known.names.extend(new);
             }
             None => joined.push(finding.clone()),
         }

@@ -24,7 +24,7 @@ pub(super) fn judge(run: &History<'_>, baseline: &Baseline<'_>, verdict: &mut Ve
     if has_overlap && permits.is_none() && holders.is_none() && has_unseen_work(baseline) {
         verdict.doubts.push(Doubt::UnseenWork);
     }
-    let is_known = verdict.signs.iter().any(|it| matches!(it.symptom, Symptom::Stuck(_)));
+    let is_known = verdict.symptoms.iter().any(|it| matches!(it, Symptom::Stuck(_)));
     verdict.add((!is_known && is_shut_out(run, baseline)).then(|| Symptom::Stuck(Some(SECTION.to_owned()))));
 }
 

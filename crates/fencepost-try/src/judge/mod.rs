@@ -12,7 +12,7 @@ mod progress;
 mod verdict;
 
 pub use outcome::sorted_labels;
-pub use verdict::{Course, Likeness, Reference, Sign, Verdict};
+pub use verdict::{Course, Likeness, Reference, Verdict};
 
 use crate::history::History;
 use crate::history::baseline::Baseline;
@@ -46,7 +46,7 @@ pub fn judge(run: &History<'_>, baseline: &Baseline<'_>, references: Option<&[Re
     }
     let removed = run.locks.iter().find(|it| it.change == LockChange::RemovedForeign);
     verdict.add(removed.map(|event| Symptom::Noted(Note::RemovedLock, vec![event.lock.clone()])));
-    verdict.signs.sort_by_key(|sign| !sign.symptom.is_damage());
+    verdict.symptoms.sort_by_key(|symptom| !symptom.is_damage());
     verdict
 }
 

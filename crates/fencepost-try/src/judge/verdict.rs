@@ -25,17 +25,10 @@ pub enum Likeness {
     Retried,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Sign {
-    pub symptom: Symptom,
-    /// The name of the note that earlier releases made of this damage.
-    pub former_name: Option<String>,
-}
-
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Verdict {
     /// Damage comes first.
-    pub signs: Vec<Sign>,
+    pub symptoms: Vec<Symptom>,
     pub doubts: Vec<Doubt>,
     /// Whether further references could clear the run.
     pub is_open: bool,
@@ -45,17 +38,17 @@ pub struct Verdict {
 
 impl Verdict {
     pub fn has_damage(&self) -> bool {
-        self.signs.iter().any(|sign| sign.symptom.is_damage())
+        self.symptoms.iter().any(Symptom::is_damage)
     }
 
     pub(super) fn add(&mut self, symptom: Option<Symptom>) {
-        self.signs.extend(symptom.map(|symptom| Sign { symptom, former_name: None }));
+        self.symptoms.extend(symptom);
     }
 
     /// Adds something that only the references at hand have shown.
-    pub(super) fn suspect(&mut self, symptom: Symptom, former_name: Option<String>) {
+    pub(super) fn suspect(&mut self, symptom: Symptom) {
         self.is_open = true;
-        self.signs.push(Sign { symptom, former_name });
+        self.symptoms.push(symptom);
     }
 }
 

@@ -29,7 +29,7 @@ impl Search<'_, '_> {
         let mut last = None;
         for run in runs.into_iter().flatten() {
             let verdict = self.judge(&run)?;
-            let is_final = verdict.has_damage() || !warm.has_damage() && verdict.signs == warm.signs;
+            let is_final = verdict.has_damage() || !warm.has_damage() && verdict.symptoms == warm.symptoms;
             last = Some((run, verdict));
             if is_final {
                 break;

@@ -13,7 +13,7 @@ use crate::history::roles::ASSUMED_LEASE;
 use crate::history::{History, stores};
 use crate::judge::cause::explain;
 use crate::judge::explanation::Explanation;
-use crate::judge::{Sign, Verdict, sorted_labels};
+use crate::judge::{Verdict, sorted_labels};
 use crate::record::RunRecord;
 use crate::schedule::{Moment, Schedule, Variant};
 use crate::story::story;
@@ -32,8 +32,6 @@ pub struct Finding {
     /// The cause and the thing that was damaged, such as `no-lock:orders`. It contains no statement, so it
     /// survives unrelated changes of the program.
     pub name: String,
-    /// The names that earlier releases gave it.
-    former_names: BTreeSet<String>,
     pub symptom: Symptom,
     /// `None` for a note.
     pub explanation: Option<Explanation>,
@@ -84,26 +82,16 @@ pub struct Findings {
 }
 
 impl Finding {
-    fn new(run: &RunRecord, Sign { symptom, former_name }: Sign, references: &References) -> Finding {
+    fn new(run: &RunRecord, symptom: Symptom, references: &References) -> Finding {
         let history = History::of(run, &references.roles);
         let explanation = symptom.is_damage().then(|| explain(&history, &symptom, &references.baseline()));
         let (cause, margin) = explanation.as_ref().map_or((None, None), |it| (Some(it.cause), it.margin));
         let (note, subject) = subject_of(&symptom);
-        let former_cause = explanation.as_ref().and_then(|it| match it.cause {
-            Cause::NoExpiry | Cause::EndlessWait => Some(Cause::StuckLock),
-            Cause::UnhandledConflict if it.situation.has_duplicate => Some(Cause::NoLock),
-            _ => None,
-        });
         let is_late_release = cause.is_some()
             && run.schedule.overlap().is_some_and(|it| matches!(it.variant, Variant::Third(_)));
         let needs_delay = cause == Some(Cause::LeaseRanOut) || margin.is_some() || is_late_release;
         Finding {
             name: format!("{}:{subject}", cause.map_or(note.map_or("", Note::word), Cause::word)),
-            former_names: former_cause
-                .map(|it| format!("{}:{subject}", it.word()))
-                .into_iter()
-                .chain(former_name)
-                .collect(),
             symptom,
             margin,
             shortest_delay: run.delay().map(|(_, length)| length).filter(|_| needs_delay),
@@ -173,13 +161,9 @@ impl Finding {
         )
     }
 
-    fn names(&self) -> impl Iterator<Item = &String> {
-        self.former_names.iter().chain([&self.name])
-    }
-
     pub fn fails(&self, policy: &Policy) -> bool {
         policy.fails(
-            self.names(),
+            [&self.name].into_iter(),
             self.cause().is_some(),
             self.needs_delay.then(|| self.margin.unwrap_or(Span::ZERO)),
         )
@@ -235,14 +219,12 @@ impl Findings {
         if let Some(jobs) = &mut self.jobs {
             return jobs.add(run.clone(), verdict);
         }
-        for sign in verdict.signs {
-            let finding = Finding::new(run, sign, &self.references);
+        for symptom in verdict.symptoms {
+            let finding = Finding::new(run, symptom, &self.references);
             let Some(known) = self.by_name.get_mut(&finding.name) else {
                 self.by_name.insert(finding.name.clone(), finding);
                 continue;
             };
-            // A former name covers the finding only if it covers each of its runs.
-            known.former_names.retain(|name| finding.former_names.contains(name));
             known.schedules.extend(finding.schedules);
             known.needs_delay &= finding.needs_delay;
             known.margin = known.margin.into_iter().chain(finding.margin).min();
@@ -259,7 +241,7 @@ impl Findings {
             };
             (new.cause().is_some() || new.fails(&self.policy)) && !self.by_name.values().any(is_like)
         };
-        let all = verdict.signs.iter().map(|sign| Finding::new(run, sign.clone(), &self.references));
+        let all = verdict.symptoms.iter().map(|it| Finding::new(run, it.clone(), &self.references));
         all.filter(is_news).map(|it| it.cause()).collect()
     }
 
@@ -308,7 +290,6 @@ impl Findings {
             cause: finding.cause(),
             symptom: finding.symptom.clone(),
             names: Vec::new(),
-            former_names: Vec::new(),
             fails: finding.fails(&self.policy),
             trigger: finding.trigger(),
             faults: match &finding.run.schedule {
@@ -330,8 +311,7 @@ impl Findings {
         let hints = &self.references.hints;
         let is_emptied = |it: &Schedule| it.fault() == Some(InjectedFault::Restart { keeps_data: false });
         let keeps_data = baseline.longest_lease().is_some() && patterns::keeps_data_in_redis(&baseline);
-        let is_unused =
-            |name: &&String| !self.by_name.values().any(|it| it.names().any(|own| covers(name, own)));
+        let is_unused = |name: &&String| !self.by_name.values().any(|it| covers(name, &it.name));
         let accepted: Vec<String> = self.policy.accepted.iter().filter(is_unused).cloned().collect();
         let passed_over = Vec::from_iter(patterns::passed_over(&baseline));
         let unseen = self.references.unseen_roles();
@@ -378,14 +358,6 @@ impl Findings {
                 found.len() - 1
             });
             found[index].1.names.push(finding.name.clone());
-            let known = &mut found[index].1.former_names;
-            *known = known
-                .iter()
-                .chain(&finding.former_names)
-                .cloned()
-                .collect::<BTreeSet<_>>()
-                .into_iter()
-                .collect();
         }
         let changed = |run| Noise::default().outcome(run, roles).into_keys();
         let is_data = |item: &Item| item.kind != ItemKind::Answers && roles.of(item).0 == Role::Data;

@@ -8,7 +8,8 @@
 //!
 //! A `[[known-bug]]` also has the versions `broken` and `fixed`; `source`; `bug`; `finding`, the beginning of the
 //! expected name; `also-true`, findings that are true of the fixed version; `seen-before = true` if the pair was
-//! known while `try` was built; `files`, those that count as set-up (default: all).
+//! known while `try` was built; `files`, those that count as set-up (default: all); `first-finding`, the name that
+//! was expected of the first run, if the finding has been renamed since.
 //!
 //! A `[[current]]` also has `version`; `no-bug` and `false-alarm`; `[[current.bug]]` with `finding`, `summary`,
 //! `reproduction` (a file), `observed` (its output) and perhaps `report`.
@@ -108,6 +109,7 @@ pub struct CaseKeys {
     pub source: String,
     pub bug: Bugs,
     pub finding: String,
+    pub first_finding: Option<String>,
     pub also_true: Vec<Explanation>,
     pub seen_before: bool,
 

@@ -74,9 +74,6 @@ pub struct Report {
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 pub struct Finding {
     pub names: Vec<String>,
-    /// The names that earlier releases gave this finding. A `package.toml` may still use them.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub former_names: Vec<String>,
     pub is_harm: bool,
     pub is_accepted: bool,
     pub what: String,
@@ -123,20 +120,9 @@ pub struct Step {
 }
 
 impl Finding {
-    /// Whether a name or a former name begins with this text. A finding without a name has to contain it.
+    /// Whether a name begins with this text. A finding without a name has to contain it.
     pub fn is(&self, name: &str) -> bool {
-        self.names.iter().chain(&self.former_names).any(|it| it.starts_with(name))
-            || self.names.is_empty() && self.what.contains(name)
-    }
-
-    /// Whether one of its labels, or a former name of that label, contains this text.
-    pub fn label_matches(&self, label: &str, text: &str) -> bool {
-        let subject = |name: &str| name.split_once(':').map(|it| it.1.to_owned());
-        // A former name with the subject of another label belongs to that label.
-        let is_own = |former: &&String| {
-            subject(former) == subject(label) || self.names.iter().all(|it| subject(it) != subject(former))
-        };
-        label.contains(text) || self.former_names.iter().filter(is_own).any(|it| it.contains(text))
+        self.names.iter().any(|it| it.starts_with(name)) || self.names.is_empty() && self.what.contains(name)
     }
 
     /// The names of the finding, or its sentence if it has none.

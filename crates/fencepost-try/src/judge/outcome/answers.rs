@@ -1,6 +1,6 @@
 //! Judges what the clients were told: a success promises the work, and a refusal that it was not done.
 
-use super::{Comparison, Known, former, sorted_labels};
+use super::{Comparison, Known, sorted_labels};
 use crate::history::History;
 use crate::history::locks::LockChange;
 use crate::history::outcome::{differing, part};
@@ -42,7 +42,6 @@ impl Comparison<'_> {
         let fitting = self.known.iter().filter(|it| !is_strict || has_same_data(it));
         let most = fitting.map(|it| successes(&it.0.history)).max();
         if most < Some(successes(run)) {
-            let name = Some(former(Note::OtherAnswers, &sorted_labels(&found)));
             let empty = (0..found.len()).filter(|it| self.is_empty_success(*it)).count();
             let is_harmless =
                 most >= Some(successes(run).saturating_sub(empty)) && self.does_not_matter_who_wins();
@@ -50,7 +49,7 @@ impl Comparison<'_> {
                 true => Symptom::Noted(Note::ExtraSuccess, vec![sorted_labels(&found)]),
                 false => Symptom::MoreSuccesses { found, usual },
             };
-            return verdict.suspect(symptom, name);
+            return verdict.suspect(symptom);
         }
         // A copy that finds the lock taken, or loses against another, has a reason to answer otherwise.
         let has_lost = |(_, step): (usize, &Step)| {
@@ -125,8 +124,7 @@ impl Comparison<'_> {
             let begun =
                 progress.tries.iter().flatten().filter(|_| progress.strays.len() == progress.routine.len());
             if let Some((item, known)) = begun.flat_map(|it| &it.items).find(is_left).zip(alike.first()) {
-                verdict
-                    .suspect(Symptom::RefusedWork(self.difference(item, &known.1), attempt.ending()), None);
+                verdict.suspect(Symptom::RefusedWork(self.difference(item, &known.1), attempt.ending()));
             }
         }
     }

@@ -33,7 +33,7 @@ impl Comparison<'_> {
             {
                 verdict.add(Some(Symptom::Noted(Note::RepeatedWrite, Vec::new())));
             }
-            (Some(item), _) => verdict.suspect(Symptom::Doubled(self.difference(&item, &once.1)), None),
+            (Some(item), _) => verdict.suspect(Symptom::Doubled(self.difference(&item, &once.1))),
             (None, _) => {}
         }
     }
@@ -45,7 +45,7 @@ impl Comparison<'_> {
         {
             match self.with(Likeness::Whole).map(|it| &it.1).max_by_key(|it| part(it, item).total()) {
                 Some(most) if (1..own.total()).contains(&part(most, item).total()) => {
-                    verdict.suspect(Symptom::Doubled(self.difference(item, most)), None);
+                    verdict.suspect(Symptom::Doubled(self.difference(item, most)));
                 }
                 most => verdict.is_open |= most.is_none(),
             }
@@ -65,7 +65,7 @@ impl Comparison<'_> {
                 |item: &&Item| self.is_repeated(write) && whole().all(|it| self.wrong(it).contains(item));
             match (write.items.iter().find(is_wrong), whole().next()) {
                 (Some(item), Some(known)) => {
-                    verdict.suspect(Symptom::Doubled(self.difference(item, &known.1)), None)
+                    verdict.suspect(Symptom::Doubled(self.difference(item, &known.1)))
                 }
                 (_, known) => verdict.is_open |= known.is_none(),
             }
@@ -116,9 +116,7 @@ impl Comparison<'_> {
         if let Some((item, (_, expected))) = written.chain(promised).find(is_wrong).zip(closest) {
             match self.baseline.noise.unstable.contains(item) {
                 true => verdict.doubts.push(Doubt::Unstable(item.name.clone())),
-                false => {
-                    verdict.suspect(Symptom::ErrorIgnored(difference(item, &self.found, expected, 1)), None)
-                }
+                false => verdict.suspect(Symptom::ErrorIgnored(difference(item, &self.found, expected, 1))),
             }
         }
     }

@@ -52,7 +52,7 @@ pub(super) fn judge(
     it.routine = it.routine_items();
     let explaining: Vec<Likeness> =
         it.known.iter().filter(|known| it.wrong(known).is_empty()).map(|it| it.0.likeness).collect();
-    let damage_before = verdict.signs.len();
+    let damage_before = verdict.symptoms.len();
     if explaining.is_empty() {
         verdict.is_open = true;
         it.without_explanation(verdict);
@@ -63,8 +63,7 @@ pub(super) fn judge(
         it.stale_keys(verdict);
     }
     it.locks_and_caches(verdict);
-    let is_right =
-        |verdict: &Verdict| !verdict.signs[damage_before..].iter().any(|it| it.symptom.is_damage());
+    let is_right = |verdict: &Verdict| !verdict.symptoms[damage_before..].iter().any(|it| it.is_damage());
     if !explaining.is_empty() && is_right(verdict) {
         it.ignored_error(verdict);
     }
@@ -117,10 +116,7 @@ impl Comparison<'_> {
             }
             verdict.is_open = true;
             match like.first() {
-                Some((_, expected)) => verdict.suspect(
-                    Symptom::WrongData(self.difference(item, expected)),
-                    Some(former(Note::StaleKey, &item.name)),
-                ),
+                Some((_, expected)) => verdict.suspect(Symptom::WrongData(self.difference(item, expected))),
                 None => verdict.doubts.push(Doubt::ExpiredKey(item.name.clone())),
             }
         }
@@ -167,10 +163,9 @@ impl Comparison<'_> {
             // The report compares with the work that the copies have accepted.
             let distance = closest.0.history.effects.len().abs_diff(self.run.effects.len());
             let names: Vec<String> = varying.into_iter().map(|item| item.name).collect();
-            Some(((!has_passed, distance, wrong.len()), closest, wrong, asides, (is_mixed, names)))
+            Some(((!has_passed, distance, wrong.len()), closest, wrong, asides, names))
         });
-        let Some(((is_wrong, ..), closest, wrong, asides, (is_mixed, names))) = judged.min_by_key(|it| it.0)
-        else {
+        let Some(((is_wrong, ..), closest, wrong, asides, names)) = judged.min_by_key(|it| it.0) else {
             return;
         };
         if !is_wrong {
@@ -184,17 +179,10 @@ impl Comparison<'_> {
             if let Some(other) = self.never_sent_with(&item) {
                 difference.wrong = Wrong::SentWith(other.name.clone());
             }
-            let former = match () {
-                _ if difference.expires => Some(former(Note::StaleKey, &item.name)),
-                _ if self.progress.iter().any(|it| it.has_sent_all && it.is_short()) => {
-                    Some(former(Note::DroppedWrite, &item.name))
-                }
-                _ => is_mixed.then(|| former(Note::MixedOrders, &names.join("+"))),
-            };
             if self.baseline.noise.unstable.contains(&item) && !self.is_stale(&[item.clone()].into()) {
                 verdict.doubts.push(Doubt::Unstable(item.name));
             } else {
-                verdict.suspect(Symptom::WrongData(difference), former);
+                verdict.suspect(Symptom::WrongData(difference));
             }
         }
     }
@@ -280,13 +268,13 @@ impl Comparison<'_> {
             let Some((_, expected)) = self.known.first().filter(|_| is_new) else { continue };
             let damage = Symptom::WrongData(self.difference(item, expected));
             match self.baseline.roles.of(item) {
-                (Role::Cache, _) => verdict.suspect(damage, None),
+                (Role::Cache, _) => verdict.suspect(damage),
                 // What a fault leaves of a lock is a matter of progress.
                 (Role::Lock, Evidence::Guessed)
                     if self.run.fault().is_none() && is_left && !is_taken(item) =>
                 {
                     if self.is_stale(&[item.clone()].into()) {
-                        verdict.suspect(damage, None);
+                        verdict.suspect(damage);
                     } else {
                         verdict.is_open = true;
                         verdict.doubts.push(Doubt::GuessedLock(item.name.clone()));
@@ -322,10 +310,7 @@ impl Comparison<'_> {
                 let lost = self.with(Likeness::Whole).filter(|_| is_overtaken && progress.claims_its_work);
                 let lost = lost.map(|it| (self.wrong(it), &it.1)).min_by_key(|it| it.0.len());
                 match lost.filter(|(wrong, _)| wrong.contains(&item)) {
-                    Some((_, whole)) => {
-                        let former = former(Note::DroppedWrite, &item.name);
-                        verdict.suspect(Symptom::WrongData(self.difference(&item, whole)), Some(former));
-                    }
+                    Some((_, whole)) => verdict.suspect(Symptom::WrongData(self.difference(&item, whole))),
                     None => verdict.add(Some(Symptom::Noted(Note::DroppedWrite, vec![item.name]))),
                 }
             }
@@ -335,10 +320,6 @@ impl Comparison<'_> {
         let opaque = steps.find(|(_, step)| step.facts.contains(&Fact::Opaque));
         verdict.doubts.extend(opaque.map(|(_, step)| Doubt::Opaque(step.statement.name.clone())));
     }
-}
-
-fn former(note: Note, subject: &str) -> String {
-    format!("{}:{subject}", note.word())
 }
 
 /// The answers as they stand in the name of a finding, such as `200+409`.

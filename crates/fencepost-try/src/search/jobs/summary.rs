@@ -130,7 +130,7 @@ impl JobRuns {
             _ => return None,
         };
         // Whoever has accepted what a kill or a pause does has accepted the same from less.
-        let former = match judged.fault().filter(|_| cause.is_some()) {
+        let broader = match judged.fault().filter(|_| cause.is_some()) {
             Some(WorkerFault::Cut) => Some(format!("{word}:after-kill")),
             Some(WorkerFault::ORDER) => Some(format!("{word}:after-pause")),
             _ => None,
@@ -141,7 +141,7 @@ impl JobRuns {
         let harmful = judged.pause().filter(|_| is_timed).map(|pause| judged.lease().unwrap_or(pause));
         let name = format!("{word}:{subject}");
         let fails = self.policy.fails(
-            former.iter().chain([&name]),
+            broader.iter().chain([&name]),
             cause.is_some(),
             harmful.map(|it| it.saturating_sub(Span(1))),
         );
@@ -150,7 +150,6 @@ impl JobRuns {
             cause,
             symptom,
             names: vec![name],
-            former_names: former.into_iter().collect(),
             fails,
             trigger: Trigger::Job(self.trigger(topic, judged, is_replay)),
             faults: redeployed.into_iter().chain(judged.fault().and_then(WorkerFault::kind)).collect(),

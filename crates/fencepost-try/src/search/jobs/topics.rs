@@ -60,8 +60,7 @@ impl JobRuns {
 
     /// Takes a run. A thorough one replaces the quick one that it repeats.
     pub fn add(&mut self, run: RunRecord, verdict: Verdict) {
-        let (course, symptom) =
-            (verdict.course.unwrap_or_default(), verdict.signs.into_iter().next().map(|it| it.symptom));
+        let (course, symptom) = (verdict.course.unwrap_or_default(), verdict.symptoms.into_iter().next());
         let new = Judged { run, course, symptom, is_shortest: false, is_last_word: false };
         let repeated = self.runs.iter_mut().filter(|it| it.repeat().as_ref() == Some(&new.run.schedule));
         let Some(old) = repeated.min_by_key(|it| it.rank()) else { return self.runs.push(new) };

@@ -45,8 +45,8 @@ struct Judgement {
     false_alarms: BTreeSet<String>,
 }
 
-fn judge(keys: &CaseKeys, broken: &Run, fixed: &Run) -> Judgement {
-    let is_expected = |run: &Run| run.report.findings.iter().any(|it| it.is(&keys.finding));
+fn judge(keys: &CaseKeys, expected: &str, broken: &Run, fixed: &Run) -> Judgement {
+    let is_expected = |run: &Run| run.report.findings.iter().any(|it| it.is(expected));
     let damage = |run: &Run| -> BTreeSet<String> { run.damage().map(|it| it.1.to_owned()).collect() };
     let detection = match (is_expected(broken), is_expected(fixed)) {
         (true, true) => Detection::OnBoth,
@@ -56,19 +56,19 @@ fn judge(keys: &CaseKeys, broken: &Run, fixed: &Run) -> Judgement {
         _ if broken.is_clear() => Detection::Missed,
         _ => Detection::Unclear,
     };
-    let unexplained = fixed
-        .damage()
-        .filter(|(found, label)| !keys.also_true.iter().any(|it| found.label_matches(label, &it.finding)));
+    let unexplained =
+        fixed.damage().filter(|(_, label)| !keys.also_true.iter().any(|it| label.contains(&it.finding)));
     Judgement { detection, false_alarms: unexplained.map(|it| it.1.to_owned()).collect() }
 }
 
 fn latest(row: &Row) -> Judgement {
-    judge(&row.case.keys, row.run("broken"), row.run("fixed"))
+    judge(&row.case.keys, &row.case.keys.finding, row.run("broken"), row.run("fixed"))
 }
 
 fn first(row: &Row) -> Judgement {
     let run = |role| row.result.first.get(role).unwrap_or(row.run(role));
-    judge(&row.case.keys, run("broken"), run("fixed"))
+    let keys = &row.case.keys;
+    judge(keys, keys.first_finding.as_ref().unwrap_or(&keys.finding), run("broken"), run("fixed"))
 }
 
 /// The lines of the programs that are not blank.
@@ -235,7 +235,7 @@ pub fn summary(row: &Row) -> Markup {
         p { (bug(keys)) " Source: " (prose(&keys.source)) }
         p { b { (judgement.detection.label()) "." } " The expected finding is " code { (keys.finding) } ". The programs have " (count(lines(row), "line")) "." }
         p { "False alarms: " (false_alarms(&judgement, fixed)) "." }
-        @for true_one in keys.also_true.iter().filter(|it| fixed.damage().any(|(found, label)| found.label_matches(label, &it.finding))) {
+        @for true_one in keys.also_true.iter().filter(|it| fixed.damage().any(|(_, label)| label.contains(&it.finding))) {
             p { code { (true_one.finding) } " is true of the fixed version too. " (prose(&true_one.why)) }
         }
     }
@@ -246,21 +246,14 @@ mod tests {
     use super::*;
     use crate::packages::case::Explanation;
 
-    /// A run with one damage for each word, such as `name` or `name/former-name`. `?` makes it unclear instead.
+    /// A run with one damage for each word. `?` makes it unclear instead.
     fn run(words: &str) -> Run {
         let mut run = Run::default();
         for word in words.split_whitespace().map(str::to_owned) {
             if word == "?" {
                 run.report.unclear.push(word);
             } else {
-                let mut names: Vec<String> = word.split('/').map(str::to_owned).collect();
-                let former_names = names.split_off(1);
-                run.report.findings.push(Finding {
-                    names,
-                    former_names,
-                    is_harm: true,
-                    ..Finding::default()
-                });
+                run.report.findings.push(Finding { names: vec![word], is_harm: true, ..Finding::default() });
             }
         }
         run
@@ -269,12 +262,10 @@ mod tests {
     #[test]
     fn only_a_clear_difference_under_the_expected_name_counts() {
         let mut keys = CaseKeys::default();
-        keys.finding = "no-lock".into();
         keys.also_true = vec![Explanation { finding: "lease-ran-out".into(), why: String::new() }];
         let cases = [
             ("no-lock:a ?", "lease-ran-out:a", Detection::Found, 0),
             ("no-lock:a", "deadlock:a", Detection::Found, 1),
-            ("stale-read:a/no-lock:a", "late:a/lease-ran-out:a", Detection::Found, 0),
             ("no-lock:a", "?", Detection::Unconfirmed, 0),
             ("no-lock:a", "no-lock:a", Detection::OnBoth, 1),
             ("wrong-key:a", "", Detection::OtherName, 0),
@@ -283,7 +274,7 @@ mod tests {
             ("?", "", Detection::Unclear, 0),
         ];
         for (broken, fixed, detection, alarms) in cases {
-            let judgement = judge(&keys, &run(broken), &run(fixed));
+            let judgement = judge(&keys, "no-lock", &run(broken), &run(fixed));
             assert_eq!(
                 (judgement.detection, judgement.false_alarms.len()),
                 (detection, alarms),

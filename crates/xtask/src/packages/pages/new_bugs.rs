@@ -13,10 +13,9 @@ const FALSE_ALARM: &str = "false alarm";
 /// Judges one name of a finding, and gives the reason.
 fn judgement<'a>(row: &Row<'a>, finding: &Finding, name: &str) -> (&'static str, &'a str) {
     let keys = &row.case.keys;
-    let reason = |list: &'a [Explanation]| {
-        list.iter().find(|it| finding.label_matches(name, &it.finding)).map(|it| it.why.as_str())
-    };
-    let bug = row.case.new_bugs().iter().find(|bug| finding.label_matches(name, &bug.finding));
+    let reason =
+        |list: &'a [Explanation]| list.iter().find(|it| name.contains(&it.finding)).map(|it| it.why.as_str());
+    let bug = row.case.new_bugs().iter().find(|bug| name.contains(&bug.finding));
     (bug.map(|_| ("confirmed bug", "")))
         .or(reason(&keys.false_alarm).map(|why| (FALSE_ALARM, why)))
         .or(reason(&keys.no_bug).map(|why| ("true, but no bug of the package", why)))
