@@ -27,6 +27,7 @@ pub mod bad_bytes;
 mod caller;
 mod claim;
 mod commit;
+pub mod csv;
 mod descriptor;
 mod digest;
 mod distribution;

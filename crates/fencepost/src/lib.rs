@@ -73,8 +73,6 @@ mod stopwatch;
 mod supervisor;
 #[cfg(feature = "full")]
 mod system_files;
-#[cfg(feature = "full")]
-mod text_source;
 mod time_limit;
 mod toml_format;
 mod trial;

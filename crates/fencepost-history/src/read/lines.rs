@@ -222,16 +222,7 @@ pub(super) fn decode(number: u64, line: &[u8], text: &mut String) -> Result<(), 
     text.clear();
     text.push_str(String::from_utf8_lossy(bytes).trim_start_matches('\u{feff}'));
     if text.contains('\x1b') {
-        let is_parameter = |letter: char| letter.is_ascii_digit() || letter == ';';
-        let mut pieces = text.split("\x1b[");
-        let mut plain = pieces.next().unwrap_or_default().to_owned();
-        for piece in pieces {
-            match piece.trim_start_matches(is_parameter).strip_prefix(['m', 'K']) {
-                Some(rest) => plain += rest,
-                None => plain.extend(["\x1b[", piece]),
-            }
-        }
-        *text = plain;
+        *text = anstream::adapter::strip_str(text).to_string();
     }
     Ok(())
 }

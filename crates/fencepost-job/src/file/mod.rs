@@ -27,14 +27,12 @@ use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_scenario::{Advice, Job, JobFile, JobLock, is_job_file, parse_job};
 use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::store::SettingChange;
+use fencepost_sweep::text_stream::unpacked;
 use fencepost_sweep::{Catalogue, Refused, TextFile};
-use flate2::bufread::MultiGzDecoder;
 use overrides::{Override, PlacedLock};
 use reference::Place;
 use references::{References, Resolved, UncheckedPlace};
 use std::collections::BTreeMap;
-use std::fs::File;
-use std::io::{self, BufRead, BufReader, Read};
 use std::path::{Path, PathBuf};
 
 /// The usual name of a job file.
@@ -194,14 +192,4 @@ fn in_file(refused: Refused, path: &Path) -> Refused {
         }
         other => other,
     }
-}
-
-/// Decompresses a log if it begins like a gzip file, as rotated logs do.
-fn unpacked(file: File) -> io::Result<Box<dyn Read>> {
-    let mut file = BufReader::new(file);
-    Ok(if file.fill_buf()?.starts_with(&[0x1f, 0x8b]) {
-        Box::new(MultiGzDecoder::new(file))
-    } else {
-        Box::new(file)
-    })
 }

@@ -3,6 +3,7 @@
 use super::value::{Value, is_absent, unit_of};
 use super::{PauseListError, column};
 use crate::gc_log::{lines, pattern};
+use fencepost_model::csv;
 use regex::Regex;
 use std::borrow::Cow;
 use std::sync::LazyLock;
@@ -188,15 +189,10 @@ fn cells(text: &str, separator: Option<char>) -> Vec<String> {
     match separator {
         None => vec![text.trim().trim_end_matches([',', ';']).trim_matches('"').trim().to_owned()],
         Some(BLANKS) => words(text),
-        Some(separator) => {
-            // A quote that is never closed is a part of the text.
-            let (has_quoting, mut is_quoted) = (text.matches('"').count().is_multiple_of(2), false);
-            let cells = text.split(|letter| {
-                is_quoted ^= has_quoting && letter == '"';
-                letter == separator && !is_quoted
-            });
-            cells.map(|cell| cell.trim().trim_matches('"').trim().to_owned()).collect()
-        }
+        // A quote that is never closed is a part of the text.
+        Some(separator) => csv::cells(text, separator).unwrap_or_else(|_| {
+            text.split(separator).map(|cell| cell.trim().trim_matches('"').to_owned()).collect()
+        }),
     }
 }
 

@@ -3,7 +3,7 @@
 use super::fields::Field;
 use super::names::Role;
 use crate::read::options::ReadOptions;
-use std::borrow::Cow;
+use fencepost_model::csv::{self, QuoteError};
 
 /// A space stands for any run of spaces.
 const SEPARATORS: [char; 5] = [',', ';', '\t', '|', ' '];
@@ -12,14 +12,6 @@ const SEPARATORS: [char; 5] = [',', ';', '\t', '|', ' '];
 pub(super) struct Table {
     separator: char,
     pub columns: Vec<String>,
-}
-
-#[derive(Debug, PartialEq, Eq)]
-pub(super) enum QuoteError {
-    /// The cell continues in the next line.
-    Open,
-    /// Text follows the closing quote.
-    Stray,
 }
 
 impl Table {
@@ -31,7 +23,7 @@ impl Table {
             return None;
         }
         SEPARATORS.into_iter().filter(|separator| line.contains(*separator)).find_map(|separator| {
-            let cells = split(line.trim_start_matches('#'), separator).ok()?;
+            let cells = csv::cells(line.trim_start_matches('#'), separator).ok()?;
             let roles: Vec<Role> = cells.iter().filter_map(|cell| Some(Role::of(cell, options)?.0)).collect();
             let has = |wanted: &[Role]| roles.iter().any(|role| wanted.contains(role));
             // A row or a sentence may contain such words too.
@@ -43,61 +35,24 @@ impl Table {
                     });
             let is_header =
                 are_names && has(&[Role::Op, Role::Message]) && has(&[Role::Who, Role::Time, Role::Date]);
-            is_header.then(|| Table { separator, columns: cells.into_iter().map(Cow::into_owned).collect() })
+            is_header.then(|| Table { separator, columns: cells })
         })
     }
 
-    pub fn cells<'a>(&self, row: &'a str) -> Result<Vec<Cow<'a, str>>, QuoteError> {
-        split(row, self.separator)
+    pub fn cells(&self, row: &str) -> Result<Vec<String>, QuoteError> {
+        csv::cells(row, self.separator)
     }
 
-    pub fn fields<'a>(&'a self, cells: Vec<Cow<'a, str>>) -> Vec<Field<'a>> {
+    pub fn fields(&self, cells: Vec<String>) -> Vec<Field<'_>> {
         // Datadog puts a second pair of quotes around names.
-        let unquoted = |cell: Cow<'a, str>| match cell.strip_prefix('"').and_then(|it| it.strip_suffix('"')) {
-            Some(name) if !name.contains('"') => name.to_owned().into(),
+        let unquoted = |cell: String| match cell.strip_prefix('"').and_then(|it| it.strip_suffix('"')) {
+            Some(name) if !name.contains('"') => name.to_owned(),
             _ => cell,
         };
         let named = self.columns.iter().zip(cells.into_iter().map(unquoted));
         let filled = named.filter(|(_, cell)| {
             !matches!(&**cell, "" | "NULL" | "null" | "None" | "NA" | "N/A" | "NaN" | "\\N" | "-")
         });
-        filled.map(|(name, value)| Field { name: name.into(), value, scope: 0 }).collect()
-    }
-}
-
-fn split(row: &str, separator: char) -> Result<Vec<Cow<'_, str>>, QuoteError> {
-    let is_padding = |letter: char| letter.is_whitespace() && (letter != separator || letter == ' ');
-    let (mut cells, mut rest) = (Vec::new(), row.trim_end_matches(is_padding));
-    loop {
-        rest = rest.trim_start_matches(is_padding);
-        let (cell, after) = match rest.strip_prefix('"') {
-            Some(inside) => {
-                let end = closing_quote(inside).ok_or(QuoteError::Open)?;
-                let after =
-                    inside[end + 1..].trim_start_matches(|letter| letter != separator && is_padding(letter));
-                (inside[..end].trim().replace("\"\"", "\"").into(), after)
-            }
-            None => {
-                let (cell, after) = rest.split_at(rest.find(separator).unwrap_or(rest.len()));
-                (cell.trim().into(), after)
-            }
-        };
-        cells.push(cell);
-        if after.is_empty() {
-            return Ok(cells);
-        }
-        rest = after.strip_prefix(separator).ok_or(QuoteError::Stray)?;
-    }
-}
-
-/// The position of the first quote that is not doubled.
-pub(super) fn closing_quote(text: &str) -> Option<usize> {
-    let mut from = 0;
-    loop {
-        let quote = from + text[from..].find('"')?;
-        if !text[quote + 1..].starts_with('"') {
-            return Some(quote);
-        }
-        from = quote + 2;
+        filled.map(|(name, value)| Field { name: name.into(), value: value.into(), scope: 0 }).collect()
     }
 }

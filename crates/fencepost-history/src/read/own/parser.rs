@@ -1,7 +1,7 @@
 //! Turns the lines of a log into records. Each line is an event, is certainly none, or is reported.
 
 use super::collector::{Collector, presence};
-use super::csv::{self, QuoteError, Table};
+use super::csv::Table;
 use super::entry::{Meaning, Roles};
 use super::fields::{Damage, Field, Scanned, scan};
 use super::lists::{self, Part};
@@ -17,6 +17,7 @@ use crate::read::notes::shortened;
 use crate::read::options::ReadOptions;
 use crate::read::{ReadError, Source, bad_bytes};
 use fencepost_model::bad_bytes::MARK;
+use fencepost_model::csv::QuoteError;
 use fencepost_model::format_number;
 use std::rc::Rc;
 
@@ -131,7 +132,7 @@ impl Parser {
             return Ok(true);
         }
         let table = table.as_ref().filter(|_| !is_json);
-        if table.is_some_and(|table| table.cells(text) == Err(QuoteError::Open)) {
+        if table.is_some_and(|table| text.contains('"') && table.cells(text) == Err(QuoteError::Open)) {
             complete_row(line, text, lines, table)?;
         }
         let is_indented = std::mem::take(&mut lines.is_next_indented) || text.starts_with([' ', '\t']);
@@ -417,7 +418,7 @@ fn complete_row(
     let (mut next, length) = (String::new(), row.len());
     while row.len() <= LINE_BYTES && lines.next_line(&mut next)?.is_some() {
         row.extend(["\n", &next]);
-        if csv::closing_quote(&next).is_some()
+        if next.replace("\"\"", "").contains('"')
             && table.is_some_and(|it| it.cells(row) != Err(QuoteError::Open))
         {
             return Ok(());

@@ -1,8 +1,8 @@
 //! Opens the files of a history, so that each can be read several times.
 
-use crate::text_source::text_source;
 use fencepost_report::history::display_name;
 use fencepost_sweep::Refused;
+use fencepost_sweep::text_stream::{decoded, unpacked};
 use std::fs::{self, File};
 use std::io::{self, Read, Seek, Write, stdin};
 
@@ -46,7 +46,7 @@ impl Input {
     pub fn text(&mut self) -> Result<Box<dyn Read + '_>, Refused> {
         let cannot = |error| unreadable(&self.name, error);
         let Some(stream) = &mut self.stream else {
-            return Ok(Box::new(File::open(&self.name).and_then(text_source).map_err(cannot)?));
+            return Ok(Box::new(File::open(&self.name).and_then(unpacked).map(decoded).map_err(cannot)?));
         };
         if stream.taken > 0 && stream.copy.as_mut().is_none_or(|copy| copy.rewind().is_err()) {
             let name = display_name(&self.name);
@@ -54,7 +54,7 @@ impl Input {
             return Err(Refused::bad(message, "save the history in a file, and check that"));
         }
         stream.position = 0;
-        Ok(Box::new(text_source(stream).map_err(cannot)?))
+        Ok(Box::new(unpacked(stream).map(decoded).map_err(cannot)?))
     }
 }
 
