@@ -165,7 +165,7 @@ impl SurveyQuestion {
     }
 }
 
-pub fn kebab_name(variant: impl Serialize) -> String {
+fn kebab_name(variant: impl Serialize) -> String {
     serde_json::to_string(&variant).expect("a variant is written as a string").replace('"', "")
 }
 

@@ -1,18 +1,15 @@
-//! The survey of real lock libraries: its recorded results, and the pages that show them.
+//! The survey of real lock libraries: its recorded results, and the page that shows them.
 
 mod cell;
 mod index;
-mod library;
 
 pub use index::index_page;
-pub use library::library_page;
 
 pub use fencepost_findings::survey::{
     KnownIssue, LibraryDefect, LibraryWorker, SurveyAnswer, SurveyGrade, SurveyQuestion, SurveyRun,
     SurveyedStore,
 };
 
-use fencepost_findings::survey::kebab_name;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
@@ -39,7 +36,7 @@ pub struct LibraryResult {
     pub defects: BTreeMap<LibraryDefect, SurveyRun>,
 }
 
-/// Two sentences for a bug report on this defect: the observed behaviour and the expected behaviour.
+/// Two sentences about this defect: the observed behaviour and the expected behaviour.
 const fn observed_and_expected(defect: LibraryDefect) -> (&'static str, &'static str) {
     match defect {
         LibraryDefect::ForeignRelease => (

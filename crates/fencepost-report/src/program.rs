@@ -14,10 +14,8 @@ pub use fencepost_findings::{
     activity, causes, facts, faults, figures, jobs, obstacles, races, searched, troubles, words,
 };
 
-pub(crate) use ci::story_text;
 pub use ci::{annotations, junit};
 pub use page::page;
-pub(crate) use page::story as story_table;
 pub use text::{finding_text, hint, margin_note, setup_text, summary};
 
 /// The finding in one line, with its race.

@@ -17,7 +17,7 @@ pub fn run(root: &Path, args: &[String]) -> TaskOutcome {
     }
     let mut survey = vec!["survey", "examples/programs", "--out", "reports/libraries"];
     survey.extend(args.iter().map(String::as_str));
-    // A survey in which a worker fails still writes its pages.
+    // A survey in which a worker fails still writes its page.
     let surveyed = fencepost(root, &survey);
     surveyed.and(add_navigation(root, "libraries")).into()
 }

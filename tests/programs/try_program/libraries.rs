@@ -88,14 +88,17 @@ fn the_published_page_shows_a_recorded_result_for_every_worker() {
         page.split_once("<main").expect("the page has a body").1.to_owned()
     };
     let published = body(&Path::new(ROOT).join(PUBLISHED));
-    assert!(published == body(folder.path()), "`cargo xtask libraries --only` writes the pages again");
+    assert!(published == body(folder.path()), "`cargo xtask libraries --only` writes the page again");
     assert!(!published.contains("no result has been recorded"));
     for condition in
         ["the same host name", "unless renewed with", "built by us", "the server's clock", "at a renewal"]
     {
         assert!(published.contains(condition), "no cell says `{condition}`");
     }
-    assert!(published.contains("never: no expiry") && !published.contains("defaults.html#never-free"));
+    assert!(
+        published.contains("never: no expiry")
+            && !published.contains("does not get the lock of a dead holder")
+    );
 }
 
 #[test]
@@ -106,5 +109,5 @@ fn the_result_of_another_program_is_left_off_the_page() {
     fs::write(&path, fs::read_to_string(&path).unwrap().replace("WithTries(3000)", "WithTries(3)")).unwrap();
     survey(folder.path(), "--only").expect(0, &[]);
     let page = fs::read_to_string(folder.path().join("index.html")).unwrap();
-    assert!(page.contains("redsync: no result has been recorded") && !page.contains("\"redsync.html"));
+    assert!(page.contains("redsync: no result has been recorded") && !page.contains("results/redsync.json"));
 }

@@ -1,7 +1,7 @@
 //! The index page of the library survey: a table with each library's answer to each question.
 
 use super::{
-    LibraryDefect, LibraryResult, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion, kebab_name,
+    LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
 };
 use crate::page::{document, format};
 use maud::{Markup, PreEscaped, html};
@@ -26,6 +26,11 @@ pub fn index_page(results: &[LibraryResult], omitted: &[OmittedLibrary]) -> Stri
         }
     };
     document(TITLE, &body)
+}
+
+/// The link to a worker's recorded result.
+fn record(id: &str) -> String {
+    format!("results/{id}.json")
 }
 
 fn distinct(results: &[LibraryResult], field: fn(&LibraryResult) -> &str) -> Vec<&str> {
@@ -68,7 +73,7 @@ fn head(results: &[LibraryResult], rows: &[&LibraryResult], varied: &[&LibraryRe
                 "We ran " (distinct(results, |it| &it.worker.repository).len()) " unmodified libraries in "
                 (distinct(results, |it| &it.worker.language).len()) " languages against real servers, in "
                 (rows.len()) " configurations and with " (varied.len()) " further options. "
-                "Each result links to its run, and to the command that repeats it."
+                "Each result links to its record in JSON, with its runs and the commands that repeat them."
             }
             div.answers {
                 @for (count, all, text) in cards { div.card { p.pick { (count) " of " (all) } (text) } }
@@ -96,13 +101,12 @@ fn table(results: &[&LibraryResult], questions: &[(SurveyQuestion, &str, &str)])
                 @for (_, heading, text) in questions { th scope="col" title=(text) { (heading) } }
             } }
             @for result in results {
-                @let worker = &result.worker;
                 tr {
                     (row_heading(result))
                     @for (question, heading, _) in questions {
                         td data-label=(heading) {
                             @if let Some(answer) = result.answers.get(question) {
-                                a href={ (worker.id) ".html#" (question.name()) } { (result.cell(*question, answer)) }
+                                a href=(record(&result.worker.id)) { (result.cell(*question, answer)) }
                             }
                         }
                     }
@@ -115,7 +119,7 @@ fn table(results: &[&LibraryResult], questions: &[(SurveyQuestion, &str, &str)])
 fn row_heading(LibraryResult { worker, server, .. }: &LibraryResult) -> Markup {
     html! {
         th scope="row" {
-            a href={ (worker.id) ".html" } title=(worker.settings) { (worker.id) } " " (worker.version)
+            a href=(record(&worker.id)) title=(worker.settings) { (worker.id) } " " (worker.version)
             br; span.aside { (worker.language) " · " (server) }
         }
     }
@@ -136,7 +140,7 @@ fn options(results: &[&LibraryResult]) -> Markup {
                     td {
                         @for (question, heading, _) in SurveyQuestion::ALL {
                             @if let Some(answer) = result.answers.get(&question) {
-                                div { a href={ (result.worker.id) ".html#" (question.name()) } {
+                                div { a href=(record(&result.worker.id)) {
                                     span.aside { (heading) ": " } (result.cell(question, answer))
                                 } }
                             }
@@ -149,23 +153,25 @@ fn options(results: &[&LibraryResult]) -> Markup {
 }
 
 fn defects(results: &[LibraryResult]) -> Markup {
-    let mut affected = BTreeMap::<LibraryDefect, Vec<(&str, Option<&str>)>>::new();
+    let mut affected = BTreeMap::<LibraryDefect, Vec<(&LibraryWorker, Option<&str>)>>::new();
     for result in results {
         for (defect, run) in &result.defects {
-            affected.entry(*defect).or_default().push((&result.worker.id, result.condition_of(run)));
+            affected.entry(*defect).or_default().push((&result.worker, result.condition_of(run)));
         }
     }
     html! {
-        p {
-            "Each link leads to the run, and to a report that could be sent to the maintainers. Some of this is "
-            "documented, can be configured, or comes from the client library underneath."
-        }
-        @for (defect, ids) in affected {
-            h3 { (super::observed_and_expected(defect).0) }
+        p { "Some of this is documented, can be configured, or comes from the client library underneath." }
+        @for (defect, workers) in affected {
+            @let (observed, expected) = super::observed_and_expected(defect);
+            h3 { (observed) }
+            p.note { "Expected: " (expected) }
             p {
-                @for (index, (id, condition)) in ids.iter().enumerate() {
+                @for (index, (worker, condition)) in workers.iter().enumerate() {
                     @if index > 0 { " · " }
-                    a href={ (id) ".html#" (kebab_name(defect)) } { (id) }
+                    a href=(record(&worker.id)) { (worker.id) }
+                    @for issue in worker.issue.iter().filter(|it| it.defect == defect) {
+                        span.aside { " (" a href=(issue.url) { "related issue" } ")" }
+                    }
                     @if let Some(it) = condition { span.aside { " (" (format::sentence(it)) ")" } }
                 }
             }

@@ -53,7 +53,7 @@ fn repeat(found: &TryFinding) -> String {
     format!("Repeat: {}", found.repeat)
 }
 
-pub(crate) fn story_text(story: &[StoryStep]) -> String {
+fn story_text(story: &[StoryStep]) -> String {
     let mut text = String::new();
     for moment in story {
         let wrong = moment.wrong.as_ref().map(|wrong| format!(" <- {wrong}")).unwrap_or_default();

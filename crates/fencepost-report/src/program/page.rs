@@ -74,23 +74,6 @@ fn races(races: &[RaceRow]) -> Markup {
     }
 }
 
-pub(crate) fn story(story: &[StoryStep]) -> Markup {
-    html! {
-        table.moments {
-            @for moment in story {
-                tr {
-                    td { (moment.at) " s" }
-                    th scope="row" { (moment.who) }
-                    td.words {
-                        (format::sentence(&moment.text))
-                        @if let Some(wrong) = &moment.wrong { " " strong.bad { "✗ " (wrong) } }
-                    }
-                }
-            }
-        }
-    }
-}
-
 /// Draws a story with one column for each copy and server, and time going down.
 fn lanes(story: &[StoryStep]) -> Markup {
     let mut lanes: Vec<&str> = story.iter().map(|moment| moment.who.as_str()).collect();

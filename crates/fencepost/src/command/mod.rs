@@ -105,7 +105,7 @@ pub(crate) enum Command {
     #[command(hide = true)]
     #[cfg(feature = "full")]
     Worker(worker::WorkerArgs),
-    /// Run the workers of many lock libraries under faults, and write pages about them
+    /// Run the workers of many lock libraries under faults, and write a page about them
     #[command(hide = true)]
     #[cfg(feature = "full")]
     Survey(survey::SurveyArgs),

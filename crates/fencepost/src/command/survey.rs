@@ -1,5 +1,5 @@
 //! `fencepost survey`: tests an example program for each of many lock libraries, records the results, and
-//! writes comparison pages.
+//! writes a page that compares them.
 
 use super::try_program::{self, TestSetup, TryArgs};
 use crate::output::print_stderr;
@@ -10,7 +10,7 @@ use clap::{Args, FromArgMatches};
 use fencepost_report::json;
 use fencepost_report::libraries::{
     LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
-    index_page, library_page,
+    index_page,
 };
 use fencepost_report::page::is_page;
 use fencepost_sweep::{Exit, Refused, StopFlag, threads};
@@ -25,10 +25,10 @@ use std::{fs, io};
 pub(crate) struct SurveyArgs {
     /// Folder with a project for each library, each with a `library.toml`
     programs: PathBuf,
-    /// Folder for the pages and the recorded results
+    /// Folder for the page and the recorded results
     #[arg(long, value_name = "FOLDER")]
     out: PathBuf,
-    /// Run only the workers with these ids, and keep the results of the others. Without ids, only write the pages
+    /// Run only the workers with these ids, and keep the results of the others. Without ids, only write the page
     #[arg(long, value_name = "ID", value_delimiter = ',', num_args = 0..)]
     only: Option<Vec<String>>,
     /// Write nothing, and fail if the answers to these questions differ from the recorded ones
@@ -104,7 +104,7 @@ impl SurveyArgs {
         in_parallel(&chosen, jobs, stop, work, &mut |one| exit = exit.worst(one))
             .expect("errors of single workers are turned into exit codes");
         if self.check.is_empty() {
-            self.write_pages(&projects)?;
+            self.write_page(&projects)?;
         }
         Ok(exit)
     }
@@ -180,7 +180,7 @@ impl SurveyArgs {
         Ok(exit)
     }
 
-    fn write_pages(&self, projects: &[WorkerProject]) -> Result<(), Refused> {
+    fn write_page(&self, projects: &[WorkerProject]) -> Result<(), Refused> {
         let (mut results, mut omitted) = (Vec::new(), listing(&self.programs.join("not-run.toml"))?.library);
         for WorkerProject { worker, folder } in projects {
             let recorded = self.result_file(worker).exists().then(|| self.recorded(worker)).transpose()?;
@@ -193,9 +193,6 @@ impl SurveyArgs {
                 continue;
             };
             result.worker.clone_from(worker);
-            let path = self.out.join(format!("{}.html", worker.id));
-            check_replaceable(&path, is_page)?;
-            save(&path, &library_page(&result))?;
             results.push(result);
         }
         let path = self.out.join("index.html");

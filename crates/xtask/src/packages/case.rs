@@ -206,11 +206,10 @@ impl Case {
         Ok(files)
     }
 
-    /// The files that a user would have to write, and the reproductions of the case's bugs, by name.
+    /// The files that a user would have to write, by name.
     pub fn sources(&self) -> io::Result<BTreeMap<String, String>> {
         let mut names = if self.keys.files.is_empty() { self.files()? } else { self.keys.files.clone() };
         names.retain(|name| !GENERATED.contains(&name.as_str()));
-        names.extend(self.new_bugs().iter().map(|bug| bug.reproduction.clone()));
         let read = |name: String| {
             let path = self.folder.join(&name);
             let text = fs::read_to_string(&path);

@@ -17,7 +17,6 @@ fn every_case_is_on_its_page_and_the_pages_are_current() {
         assert!(index.contains(&case.keys.id), "{}", case.keys.id);
     }
     let help = "run `cargo xtask packages --pages`";
-    assert!(pages.keys().eq(&pages::existing(&root).expect("the pages can be listed")), "{help}");
     for (path, text) in &pages {
         assert!(fs::read_to_string(path).is_ok_and(|it| it == *text), "{}: {help}", path.display());
     }

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use maud::{Markup, html};
 
 use super::Row;
+use super::lanes::lanes;
 use super::parts::{cards, cell, columns, count, package, packages, prose};
-use super::runs::{anchor, lanes};
 use crate::packages::case::{Bugs, CaseKeys};
 use crate::packages::result::{Finding, Run};
 
@@ -109,9 +109,9 @@ fn figures(rows: &[Row]) -> Markup {
     ])
 }
 
-/// The finding that the pair expects of the broken version, with its index; `None` if it was missed.
-fn expected<'a>(row: &'a Row) -> Option<(usize, &'a Finding)> {
-    row.run("broken").report.findings.iter().enumerate().find(|(_, it)| it.is(&row.case.keys.finding))
+/// The finding that the pair expects of the broken version; `None` if it was missed.
+fn expected<'a>(row: &'a Row) -> Option<&'a Finding> {
+    row.run("broken").report.findings.iter().find(|it| it.is(&row.case.keys.finding))
 }
 
 /// Shows one found bug: of those whose story is whole and marks the damage, that with the fewest steps.
@@ -121,7 +121,7 @@ fn example(rows: &[Row]) -> Markup {
         let has_damage = it.is_harm && it.story.iter().any(|step| step.wrong.is_some());
         has_damage && it.omitted_steps == 0 && it.story.iter().all(|step| !step.text.contains('…'))
     };
-    let stories = found.filter_map(|row| Some((row, expected(row)?.1))).filter(|(_, it)| is_whole(it));
+    let stories = found.filter_map(|row| Some((row, expected(row)?))).filter(|(_, it)| is_whole(it));
     html! {
         @if let Some((row, finding)) = stories.min_by_key(|(_, it)| it.story.len()) {
             section {
@@ -149,7 +149,7 @@ fn method(rows: &[Row]) -> Markup {
             h2 { "How this was measured" }
             p {
                 "A bug counts as found only for the right reason: the expected finding appears with the broken version, and a complete search of the "
-                "fixed version lacks it. Other damage in the fixed version is a false alarm, unless the bug's page says why it is true."
+                "fixed version lacks it. Other damage in the fixed version is a false alarm, unless the bug's details say why it is true."
             }
             p {
                 "The expected findings and these reasons are model-labelled, and some were added or changed after the run. The bugs are no "
@@ -200,11 +200,10 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
 
 fn table_row(row: &Row) -> Markup {
     let (keys, fixed) = (&row.case.keys, row.run("fixed"));
-    let story = expected(row).map_or("broken".to_owned(), |(index, _)| anchor("broken", index));
     let (latest, first) = (latest(row), first(row));
     let result = html! {
         b { (latest.detection.label()) }
-        @if !latest.false_alarms.is_empty() { small { "False alarms: " (false_alarms(&latest, fixed)) } }
+        @if !latest.false_alarms.is_empty() { small { "False alarms: " span.bad { "✗ " } (Vec::from_iter(latest.false_alarms.clone()).join(", ")) } }
         @if !fixed.is_clear() && latest.detection != Detection::Unconfirmed { small { "The fixed version is unclear" } }
         @if first != latest {
             small {
@@ -216,27 +215,23 @@ fn table_row(row: &Row) -> Markup {
     html! {
         tr {
             th scope="row" { (package(row, &format!("{} → {}", keys.broken, keys.fixed))) }
-            td { (bug(keys)) }
-            (cell(row, "Result", &story, &result))
+            td { (bug(keys)) (details(row)) }
+            (cell(row, "Result", &result))
         }
     }
 }
 
-fn false_alarms(judgement: &Judgement, fixed: &Run) -> Markup {
+/// The source of a bug, and the labels by which its runs are judged.
+fn details(row: &Row) -> Markup {
+    let (keys, fixed) = (&row.case.keys, row.run("fixed"));
     html! {
-        @if !judgement.false_alarms.is_empty() { span.bad { "✗ " } (Vec::from_iter(judgement.false_alarms.clone()).join(", ")) }
-        @else if fixed.is_clear() { "none" } @else { "none, but the result is unclear" }
-    }
-}
-
-pub fn summary(row: &Row) -> Markup {
-    let (keys, judgement, fixed) = (&row.case.keys, latest(row), row.run("fixed"));
-    html! {
-        p { (bug(keys)) " Source: " (prose(&keys.source)) }
-        p { b { (judgement.detection.label()) "." } " The expected finding is " code { (keys.finding) } ". The programs have " (count(lines(row), "line")) "." }
-        p { "False alarms: " (false_alarms(&judgement, fixed)) "." }
-        @for true_one in keys.also_true.iter().filter(|it| fixed.damage().any(|(_, label)| label.contains(&it.finding))) {
-            p { code { (true_one.finding) } " is true of the fixed version too. " (prose(&true_one.why)) }
+        details {
+            summary { "Details" }
+            p { "Source: " (prose(&keys.source)) }
+            p { "The expected finding is " code { (keys.finding) } ". " (prose(&keys.note)) }
+            @for true_one in keys.also_true.iter().filter(|it| fixed.damage().any(|(_, label)| label.contains(&it.finding))) {
+                p { code { (true_one.finding) } " is true of the fixed version too. " (prose(&true_one.why)) }
+            }
         }
     }
 }

@@ -1,14 +1,13 @@
-//! Writes the pages from the stored results: a table for each report, and a page for each case.
+//! Writes the pages from the stored results: one for each report.
 
 mod known_bugs;
+mod lanes;
 mod library_bugs;
 mod new_bugs;
 mod parts;
 mod queues;
-mod runs;
 
 use std::collections::BTreeMap;
-use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
@@ -24,7 +23,7 @@ const PAGES: [Page; 3] = [Page::KnownBugs, Page::NewBugs, Page::Queues];
 struct Row<'a> {
     case: &'a Case,
     result: CaseResult,
-    /// The programs of the case and the reproductions of its bugs, by file name.
+    /// The programs of the case, by file name.
     sources: BTreeMap<String, String>,
 }
 
@@ -33,9 +32,9 @@ impl Row<'_> {
         &self.result.latest[role]
     }
 
-    /// The file name of the case's own page.
+    /// The link to the case's stored result.
     fn file(&self) -> String {
-        format!("{}.html", self.case.keys.id)
+        format!("results/{}.json", self.case.keys.id)
     }
 }
 
@@ -52,10 +51,10 @@ pub fn render(root: &Path, cases: &[Case]) -> io::Result<BTreeMap<PathBuf, Strin
                 missing.push(case.keys.id.as_str());
             }
         }
-        let ((title, body), summary): (_, fn(&Row) -> _) = match page {
-            Page::KnownBugs => (known_bugs::index(&rows), known_bugs::summary),
-            Page::NewBugs => (new_bugs::index(&rows), new_bugs::summary),
-            Page::Queues => (queues::index(&rows), queues::summary),
+        let (title, body) = match page {
+            Page::KnownBugs => known_bugs::index(&rows),
+            Page::NewBugs => new_bugs::index(&rows),
+            Page::Queues => queues::index(&rows),
         };
         let body = html! {
             (body)
@@ -68,32 +67,13 @@ pub fn render(root: &Path, cases: &[Case]) -> io::Result<BTreeMap<PathBuf, Strin
         };
         let report = page.folder().trim_start_matches("reports/");
         let index = with_navigation(&parts::document(title, &body), report)?;
-        let folder = root.join(page.folder());
-        files.insert(folder.join("index.html"), index);
-        for row in &rows {
-            files.insert(folder.join(row.file()), with_navigation(&runs::page(row, &summary(row)), report)?);
-        }
+        files.insert(root.join(page.folder()).join("index.html"), index);
     }
     Ok(files)
 }
 
-/// The pages that exist now.
-pub fn existing(root: &Path) -> io::Result<Vec<PathBuf>> {
-    let mut paths = Vec::new();
-    for folder in PAGES.iter().map(|page| root.join(page.folder())).filter(|folder| folder.exists()) {
-        for entry in fs::read_dir(folder)? {
-            paths.push(entry?.path());
-        }
-    }
-    paths.retain(|path| path.extension().is_some_and(|it| it == "html"));
-    paths.sort();
-    Ok(paths)
-}
-
-/// Writes all pages, and deletes those of cases that no longer exist.
 pub fn write(root: &Path, cases: &[Case]) -> io::Result<()> {
     let files = render(root, cases)?;
-    existing(root)?.iter().filter(|path| !files.contains_key(*path)).try_for_each(fs::remove_file)?;
     files.iter().try_for_each(|(path, text)| write_atomically(path, text))?;
     println!("wrote {} pages", files.len());
     Ok(())

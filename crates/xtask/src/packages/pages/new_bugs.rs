@@ -3,9 +3,8 @@
 use maud::{Markup, html};
 
 use super::parts::{cards, cell, columns, count, package, packages, prose};
-use super::runs::anchor;
 use super::{Row, library_bugs};
-use crate::packages::case::{Explanation, NewBug};
+use crate::packages::case::{Explanation, FOLDER, NewBug};
 use crate::packages::result::{Finding, Verdict};
 
 const FALSE_ALARM: &str = "false alarm";
@@ -22,13 +21,13 @@ fn judgement<'a>(row: &Row<'a>, finding: &Finding, name: &str) -> (&'static str,
         .unwrap_or((if finding.is_harm { "not confirmed" } else { "a note, and no damage" }, ""))
 }
 
-/// Every name that the run reports, with the index of its finding, its judgement and the reason.
-fn judgements<'a>(row: &'a Row) -> Vec<(usize, &'a str, &'static str, &'a str)> {
+/// Every name that the run reports, with its judgement and the reason.
+fn judgements<'a>(row: &'a Row) -> Vec<(&'a str, &'static str, &'a str)> {
     let mut all = Vec::new();
-    for (index, finding) in row.run("current").report.findings.iter().enumerate() {
+    for finding in &row.run("current").report.findings {
         for name in finding.labels() {
             let (judgement, why) = judgement(row, finding, name);
-            all.push((index, name, judgement, why));
+            all.push((name, judgement, why));
         }
     }
     all
@@ -52,7 +51,7 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
         (cards(&[
             (count(bugs.len(), "confirmed bug"), format!("fencepost reported {found} of them. For {unreported}, we found no earlier report")),
             (share(|row| row.run("current").verdict == Verdict::Ok), "searches found no damage".to_owned()),
-            (share(|row| judgements(row).iter().any(|it| it.2 == FALSE_ALARM)), "searches raised a false alarm".to_owned()),
+            (share(|row| judgements(row).iter().any(|it| it.1 == FALSE_ALARM)), "searches raised a false alarm".to_owned()),
             (share(|row| !row.run("current").is_clear()), "searches were unclear or incomplete".to_owned()),
         ]))
         p.note {
@@ -66,7 +65,7 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
                 tbody { @for (row, bug) in &bugs { tr {
                     th scope="row" { (package(row, &row.case.keys.version)) }
                     td { (description(row, bug)) }
-                    td data-label="Without fencepost" { a href=(row.file()) { u { (bug.reproduction) } } }
+                    td data-label="Without fencepost" { (reproduction(row, bug)) }
                     td data-label="Earlier report" { (report(bug)) }
                 } } }
             }
@@ -111,34 +110,27 @@ fn table_row(row: &Row) -> Markup {
     html! {
         tr {
             th scope="row" { (package(row, &row.case.keys.version)) }
-            (cell(row, "Verdict", "current", &verdict))
+            (cell(row, "Verdict", &verdict))
             td { (findings(row)) small { (prose(&row.case.keys.note)) } }
-            (cell(row, "Time", "current", &html! { (format!("{:.0}\u{a0}s", run.wall_seconds)) }))
+            (cell(row, "Time", &html! { (format!("{:.0}\u{a0}s", run.wall_seconds)) }))
         }
     }
 }
 
 fn findings(row: &Row) -> Markup {
     html! {
-        @for (index, name, judgement, why) in judgements(row) {
-            div {
-                a href={ (row.file()) "#" (anchor("current", index)) } { code { (name) } } ": " (judgement) ". " (prose(why))
-            }
+        @for (name, judgement, why) in judgements(row) {
+            div { code { (name) } ": " (judgement) ". " (prose(why)) }
         }
     }
 }
 
-pub fn summary(row: &Row) -> Markup {
+fn reproduction(row: &Row, bug: &NewBug) -> Markup {
     html! {
-        @for bug in row.case.new_bugs() {
-            p { b.bad { "Confirmed bug. " } (description(row, bug)) " Earlier report: " (report(bug)) }
-            details {
-                summary { code { (bug.reproduction) } " shows it without fencepost" }
-                pre { (row.sources.get(&bug.reproduction).map_or("", String::as_str)) }
-            }
-            p { "Its output was:" }
+        details {
+            summary { (bug.reproduction) }
+            p { "The program is in " code { (FOLDER) (row.case.folder_name()) } ". Its output was:" }
             pre { (bug.observed.trim()) }
         }
-        div.findings { (findings(row)) }
     }
 }

@@ -6,7 +6,7 @@ use maud::{DOCTYPE, Markup, PreEscaped, html};
 
 use super::Row;
 
-/// A whole page, without scripts and without links to other files than pages.
+/// A whole page, without scripts.
 pub fn document(title: &str, body: &Markup) -> String {
     let page = html! {
         (DOCTYPE)
@@ -51,16 +51,16 @@ pub fn columns(names: &[&str]) -> Markup {
     html! { thead { tr { @for name in names { th scope="col" { (name) } } } } }
 }
 
-/// A cell that links to a part of its case's page. On a phone, the label stands before it.
-pub fn cell(row: &Row, label: &str, anchor: &str, content: &Markup) -> Markup {
-    html! { td data-label=(label) { a href={ (row.file()) "#" (anchor) } { (content) } } }
+/// A cell that links to its case's stored result. On a phone, the label stands before it.
+pub fn cell(row: &Row, label: &str, content: &Markup) -> Markup {
+    html! { td data-label=(label) { a href=(row.file()) { (content) } } }
 }
 
 /// The first cell of a row.
 pub fn package(row: &Row, versions: &str) -> Markup {
     let package = &row.case.package;
     html! {
-        a href=(row.file()) { (package.name) } " " (versions)
+        a href=(package.repository) { (package.name) } " " (versions)
         small { (format!("{:?}", package.language)) ", " (package.kind) }
     }
 }

@@ -4,7 +4,6 @@ use maud::{Markup, html};
 
 use super::Row;
 use super::parts::{cards, cell, columns, count, package, packages, prose};
-use super::runs::anchor;
 use crate::packages::result::{Finding, Run};
 
 /// The causes of work that is not done.
@@ -191,7 +190,7 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
     let body = html! {
         p {
             "We ran " (packages(rows)) ", unmodified and against real servers. Each row names its settings. "
-            "Each result links to its story, and to the command that repeats it."
+            "Each result links to its record in JSON, with its story and the command that repeats it."
         }
         (cards(&[
             (share(|it| it.kill().fate == Fate::Lost), "queue configurations lost a job to a kill at some place".to_owned()),
@@ -242,8 +241,7 @@ fn table_row(row: &Row, names: &[&str]) -> Markup {
         tr {
             th scope="row" { (package(row, &keys.version)) small { (prose(&keys.settings)) } }
             @for (name, answer) in names[1..].iter().zip(&answers) {
-                @let target = answer.finding.map_or("current".to_owned(), |index| anchor("current", index));
-                (cell(row, name.trim_end_matches('?'), &target, &html! { b { (answer.fate.label(&answer.short)) } small { (answer.detail) } }))
+                (cell(row, name.trim_end_matches('?'), &html! { b { (answer.fate.label(&answer.short)) } small { (answer.detail) } }))
             }
         }
         tr.more { td colspan="5" { small {
@@ -253,13 +251,6 @@ fn table_row(row: &Row, names: &[&str]) -> Markup {
             @for unclear in &run.report.unclear { span.open { "Unclear: " } (prose(unclear)) ". " }
             (prose(&keys.note))
         } } }
-    }
-}
-
-pub fn summary(row: &Row) -> Markup {
-    html! {
-        p { "Settings: " (prose(&row.case.keys.settings)) "." }
-        p.note { "fencepost calls a lost or repeated job damage. For a queue, that is usually its contract and no defect." }
     }
 }
 
