@@ -1,10 +1,10 @@
 //! The integration tests of the workbench, in one binary. Each module begins with what it tests;
 //! `support` has the helpers.
 
-mod advice;
 mod audit;
 mod check;
 mod cli;
+mod headroom;
 #[path = "../sims/benches/support/heap_loop.rs"]
 mod heap_loop;
 mod jobs;

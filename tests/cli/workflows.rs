@@ -35,11 +35,16 @@ fn a_workflow_checks_settings() {
     write_wrapper(&project, "built/bin/fencepost");
     let tree = format!("{} tree --offline --manifest-path \"$3/Cargo.toml\"", real_cargo());
     write_script(&project, "bin/cargo", &format!("{tree} && cp -r built \"$6\""));
-    let workflow = ".github/workflows/fencepost-advice.yml";
+    let workflow = ".github/workflows/fencepost-job.yml";
     project.write(workflow, project.read(workflow).replace("cargo install", "bin/cargo install"));
+    // `tests/released` runs the template, which takes much longer.
+    project.write(
+        "lock.toml",
+        "lock = 'coordinator'\nsettings.ttl = '3s'\nfloor.pause = '1s'\nenvironment.holds.max = '1s'",
+    );
     let output = run_workflow(project.folder.path(), workflow);
-    assert!(output.contains("fencepost-sim v") && output.contains("CI check passed"), "{output}");
-    project.write("lock.toml", "ttl = ");
+    assert!(output.contains("fencepost-sim v") && output.contains("Passed: lock.toml"), "{output}");
+    project.write("lock.toml", "lock = 'no-such-lock'");
     run_workflow_on(GitHubEvent::FIRST_PUSH, project.folder.path(), workflow)
         .0
         .expect(254, &["The cache is saved."]);

@@ -73,7 +73,6 @@ fn measurements_stand_beside_the_margins_and_no_floor_goes_unchecked() {
         page.contains("you have measured")
             && page.contains("Your measured pause of 4 s is beyond the margin")
     );
-    project.run("advise lock.toml --gate").expect(254, &["fencepost compare lock.toml"]);
 }
 
 #[test]

@@ -11,7 +11,7 @@ use fencepost_scenario::Job;
 #[test]
 #[ignore = "needs the gate"]
 fn a_recommendation_fits_the_workload_that_was_run() {
-    let run = |command: &str, workload: &str| {
+    let run = |workload: &str| {
         let project = TempProject::new();
         project.write(
             "lock.toml",
@@ -19,12 +19,10 @@ fn a_recommendation_fits_the_workload_that_was_run() {
                 "lock = 'coordinator'\nworkload = '{workload}'\njob = {{ lease = '2s', work = '100ms' }}"
             ),
         );
-        project.run(&format!("{command} lock.toml"))
+        project.run("compare lock.toml")
     };
-    let text = run("remedies", "counter").expect(0, &["No recommendation", "`counter` was not run"]);
-    assert!(["Keep", "-fenced", "Stops all harm", "UPDATE"].iter().all(|it| !text.contains(it)), "{text}");
-    run("compare", "transfer").expect(0, &["Keep coordinator, and make all writes in one transaction"]);
-    run("compare", "register").expect(0, &["Keep coordinator, and check its fencing token"]);
+    run("transfer").expect(0, &["Keep coordinator, and make all writes in one transaction"]);
+    run("register").expect(0, &["Keep coordinator, and check its fencing token"]);
 }
 
 #[test]

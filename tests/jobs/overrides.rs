@@ -1,7 +1,8 @@
 //! A second place that sets the lease is checked, and so is a change of the place that the job file names.
 
 use super::{annotations, edit};
-use crate::support::TempProject;
+use crate::support::{CATALOGUE, TempProject};
+use fencepost_job::file::LoadedJob;
 
 const FILE: &str = "lock.toml";
 const REFERENCE: &str = "{ from = 'app.yml', key = 'export.leaseTime' }";
@@ -16,12 +17,11 @@ fn project() -> TempProject {
     project
 }
 
-/// `advise --gate` refuses a file with a second place before any run, so it shows cheaply whether one was found.
 fn has_second_place(files: &[(&str, &str)], more_keys: &str, value: &str) -> bool {
     let project = project();
     edit(&project, FILE, "leaseTime' }", &format!("leaseTime'{more_keys} }}"));
     files.iter().for_each(|(name, text)| project.write(name, text.replace("VALUE", value)));
-    project.run("advise lock.toml --gate").expect(254, &["fencepost compare"]).contains("a second place")
+    LoadedJob::read(&CATALOGUE, &project.path(FILE)).unwrap().has_overrides()
 }
 
 #[test]

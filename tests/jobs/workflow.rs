@@ -68,12 +68,22 @@ fn the_workflow_notices_a_job_file_that_is_added_broken_or_removed() {
 }
 
 #[test]
+fn advice_files_are_listed_as_jobs_and_files_of_other_tools_are_not() {
+    let project = TempProject::new();
+    project.run("new advice").expect(0, &[]);
+    project.write("old/orders.toml", "lock = 'redis'\nroom = '1s'");
+    project.write("other.toml", "[job]\nname = 'of another tool'");
+    project.write("scenarios/s.toml", "title = 't'\nvariant.it.lock = 'redis'");
+    assert_eq!(project.run("list jobs").stdout, "lock.toml\nold/orders.toml\n");
+}
+
+#[test]
 fn the_workflow_fits_what_the_repository_has() {
     for (file, text, kind) in [
         ("billing/export.toml", "lock = 'redis'\njob.work = '1s'", "job"),
-        ("lock.toml", "lock = 'redis'\nfloor.pause = '1s'", "advice"),
+        ("lock.toml", "lock = 'redis'\nfloor.pause = '1s'", "job"),
         ("scenarios/s.toml", "title = 't'\nvariant.it.lock = 'redis'", "scenarios"),
-        ("other.toml", "[job]\nname = 'of another tool'", "advice"),
+        ("other.toml", "[job]\nname = 'of another tool'", "job"),
     ] {
         let project = TempProject::new();
         project.write(file, text);

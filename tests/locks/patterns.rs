@@ -1,7 +1,7 @@
 //! Tests that semaphores and read locks admit several holders, and that reports describe damage in the
 //! workload's own terms.
 
-use crate::support::advice::Advised;
+use crate::support::headroom::Searched;
 use crate::support::{
     CATALOGUE, INDEX, TempProject, parse_scenario, record_plan, run_plan, shipped, shipped_scenarios,
 };
@@ -49,16 +49,13 @@ fn every_use_case_breaks_in_some_scenario() {
 }
 
 #[test]
-fn a_run_and_an_advice_use_the_words_of_the_workload() {
+fn a_run_uses_the_words_of_the_workload() {
     let property = property_name::NO_LOST_UPDATE;
     let scenario = shipped("queue-message-twice");
     let run = run_plan(&scenario.plan("unprotected", 0));
     let violation = &run.judgement.of(property).expect("the property is judged").violations()[0];
     let text = sentence::violation(property, violation, &run.roster);
     assert!(text.starts_with("a message was processed twice: "), "{text}");
-
-    let answer = Advised::ordinary("lock = 'redis'\nsettings.ttl = '2s'\nworkload = 'flash-sale'").headline();
-    assert!(answer.starts_with("No") && answer.contains("the same item was sold twice"), "{answer}");
 }
 
 #[test]
@@ -71,20 +68,14 @@ fn a_shrunk_run_keeps_the_workload_of_its_variant() {
 
 #[test]
 #[ignore = "needs the gate"]
-fn advice_depends_on_what_the_lock_is_for() {
-    for (lock, start, part) in [
-        ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.ttl = '2s'", "Good enough", "computed twice"),
-        ("lock = 'redis'\nworkload = 'cache-refill'\nsettings.expiry = false", "No", "nobody gets"),
-        ("lock = 'redis-semaphore'\nsettings = { ttl = '2s', permits = 9 }", "No", "too many clients"),
-        (
-            "lock = 'redis-semaphore'\nsettings = { ttl = '2m', persistence = 'aof-always', replicas = 0 }",
-            "Yes",
-            "tolerates",
-        ),
-    ] {
-        let answer = Advised::ordinary(lock).headline();
-        assert!(answer.starts_with(start) && answer.contains(part), "{lock}: {answer}");
-    }
+fn a_semaphore_with_too_short_a_lease_admits_too_many_clients() {
+    let with = |settings: &str| {
+        Searched::ordinary(&format!("lock = 'redis-semaphore'\nsettings = {{ {settings} }}"))
+    };
+    let short = with("ttl = '2s', permits = 9");
+    let harm = short.result.long_work.and_then(|work| work.harm);
+    assert_eq!(harm.map(|(property, _)| property), Some(property_name::CAPACITY));
+    assert_eq!(with("ttl = '2m', persistence = 'aof-always', replicas = 0").is_safe(), Some(true));
 }
 
 /// `fencepost replay` totals a run's damage in the workload's terms, such as items oversold. Here three

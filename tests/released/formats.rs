@@ -71,14 +71,16 @@ fn toml_files_may_state_their_format_and_newer_ones_are_refused() {
     let project = TempProject::new();
     for (file, command) in [
         ("scenario.toml", "run scenario.toml"),
-        ("advice.toml", "advise advice.toml"),
+        ("advice.toml", "compare advice.toml"),
         ("try.toml", "try try.toml"),
         (".config/fencepost.toml", "run smoke"),
     ] {
-        project.write(file, "format = 99\nkey-of-the-future = 1\n");
+        // `compare` tells an advice file from a scenario by its keys.
+        let lock = if file == "advice.toml" { "lock = 'redis'\n" } else { "" };
+        project.write(file, format!("format = 99\n{lock}key-of-the-future = 1\n"));
         let refusal = project.run(command).expect(254, &[REFUSAL]);
         assert!(!refusal.contains("key-of-the-future"), "{refusal}");
-        project.write(file, "format = 1\nkey-of-the-future = 1\n");
+        project.write(file, format!("format = 1\n{lock}key-of-the-future = 1\n"));
         let mistake = project.run(command).expect(254, &["`key-of-the-future`"]);
         assert!(
             !mistake.contains("unknown key `format`") && !mistake.contains("field `format`"),

@@ -170,7 +170,7 @@ fn no_shipped_lock_is_blamed() {
     assert_none_is_blamed(&Vec::from_iter(locks), SAMPLE_EFFORT);
 }
 
-/// redsync and go-lockfile can give two holders, and `advise` warns of that.
+/// redsync and go-lockfile can give two holders, and their presets warn of that.
 #[test]
 #[ignore = "needs the gate"]
 fn no_preset_of_a_sound_library_is_blamed() {

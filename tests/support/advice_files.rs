@@ -1,4 +1,4 @@
-//! Generates input files for `fencepost advise` that combine all presets, locks, deployments and
+//! Generates advice files that combine all presets, locks, deployments and
 //! environments.
 
 use std::fmt::Write;

@@ -1,10 +1,10 @@
 //! Helpers for these tests. Most tests begin with a [`ScriptedRun`], a run whose clients follow a script.
 
-pub mod advice;
 pub mod advice_files;
 mod cargo;
 mod echo;
 mod github;
+pub mod headroom;
 pub mod job;
 mod misbehaving;
 mod pair;

@@ -1,22 +1,18 @@
 //! Tests that a value is used as given, or that the result says so and is no pass. `every_key` tries all keys;
 //! these tests check the answers.
 
-use crate::support::advice::{Advised, THOROUGH};
-use crate::support::{TempProject, parse_scenario, run_plan};
-use fencepost::StopFlag;
-use fencepost_job::advise::{AdviseOptions, PlaceSample};
-use fencepost_job::guard::HeadroomLossReason;
-use fencepost_model::property_name::EXCLUSIVE_BELIEF;
-use fencepost_model::{Evidence, Hazard, Span};
+use crate::support::headroom::Searched;
+use crate::support::{TempProject, parse_scenario};
+use fencepost_job::guard::FloorFailure;
+use fencepost_model::Hazard;
 
-/// Advice for a lock in a mild environment, with these figures for a failover.
-fn advised(lock: &str, failover: &str) -> Advised {
+/// Searches a lock in a mild environment, with these figures for a failover.
+fn searched(lock: &str, failover: &str) -> Searched {
     let environment = "pause.max = '200ms'\nunreachable.max = '200ms'\nclock.step = '50ms'\nholds.max = '1s'";
     let file = format!(
         "{lock}\n[environment]\n{environment}\nfailover = {{ {failover} }}\n[floor]\npause = '300ms'"
     );
-    let options = AdviseOptions { places: PlaceSample::Some { nth: 8, from: 0 }, ..THOROUGH };
-    Advised::with(&file, options, &StopFlag::new())
+    Searched::sampled(8, &file)
 }
 
 const RESTART: &str = "detect = '1s'";
@@ -27,11 +23,11 @@ const LAG: &str = "detect = '1s', lag = '50ms'";
 fn a_late_keep_alive_of_etcd_leaves_little_room_for_a_pause() {
     let with = |settings: &str| {
         let rest = "environment.holds.max = '24h'\nfloor.pause = '1s'";
-        Advised::of(&format!("lock = 'etcd'\nsettings = {{ members = 1, {settings} }}\n{rest}"))
+        Searched::of(&format!("lock = 'etcd'\nsettings = {{ members = 1, {settings} }}\n{rest}"))
     };
     let (late, early) = (with("ttl = '5s', renew = '4500ms'"), with("ttl = '10s', renew = '7s'"));
     assert_eq!([&late, &early].map(|it| it.safe_millis(Hazard::Pause)), [494, 2_994]);
-    assert_eq!([&late, &early].map(|it| it.losses(None).len()), [1, 0]);
+    assert_eq!([&late, &early].map(|it| it.failures().len()), [1, 0]);
 }
 
 #[test]
@@ -44,10 +40,8 @@ fn a_stated_lag_gives_the_store_a_replica_unless_the_file_denies_it() {
         ("{ preset = 'shedlock', lockAtMostFor = '30s'_ }", ", replication = 'none'"),
     ] {
         let [implied, denied] =
-            ["", denial].map(|it| advised(&format!("lock = {}", lock.replace('_', it)), LAG));
-        assert_eq!((implied.result.is_safe(), denied.result.is_safe()), (Some(false), Some(true)), "{lock}");
-        assert!(implied.text.contains("is not given: taken as") && !implied.text.contains("appendfsync"));
-        assert!(denied.text.contains("`failover.lag` has no effect"));
+            ["", denial].map(|it| searched(&format!("lock = {}", lock.replace('_', it)), LAG));
+        assert_eq!((implied.is_safe(), denied.is_safe()), (Some(false), Some(true)), "{lock}");
     }
 }
 
@@ -65,11 +59,10 @@ fn a_value_that_is_not_used_as_given_is_no_yes_and_fails_the_gate() {
         ("eviction", (redis("eviction = 'volatile-random'"), RESTART), redis("eviction = 'noeviction'")),
         ("socket_timeout", (python("socket_timeout = '2h'"), RESTART), python("socket_timeout = '1h'")),
     ] {
-        let (dropped, twin) = (advised(&lock, failover), advised(&twin, RESTART));
-        assert_eq!(dropped.headline(), format!("Not known: `{key}` could not be used as given."));
-        let losses: Vec<_> = dropped.losses(None).iter().map(|loss| loss.why).collect();
-        assert_eq!((dropped.result.is_safe(), &losses[..]), (None, &[HeadroomLossReason::ValueNotUsed][..]));
-        assert_eq!((twin.result.is_safe(), twin.losses(None)), (Some(true), Vec::new()), "{key}");
+        let (dropped, twin) = (searched(&lock, failover), searched(&twin, RESTART));
+        assert!(matches!(&dropped.failures()[..], [FloorFailure::ValueNotUsed(value)] if value.key == key));
+        assert_eq!(dropped.is_safe(), None, "{key}");
+        assert_eq!((twin.is_safe(), twin.failures()), (Some(true), Vec::new()), "{key}");
     }
 }
 
@@ -95,8 +88,7 @@ fn redlock_stops_renewing_after_its_extensions() {
     let is_safe = |extensions: u64| {
         let settings = format!("renew = '2s', loss-notice = false, extensions = {extensions}");
         let file = format!("lock = 'redlock'\nsettings = {{ {settings} }}\nenvironment.holds.max = '5m'");
-        let options = AdviseOptions { places: PlaceSample::Some { nth: 32, from: 0 }, ..THOROUGH };
-        Advised::with(&file, options, &StopFlag::new()).safe_millis(Hazard::Pause) > 0
+        Searched::sampled(32, &file).safe_millis(Hazard::Pause) > 0
     };
     assert!(is_safe(150) && !is_safe(100));
 }
@@ -124,47 +116,4 @@ fn a_replaced_setting_makes_a_scenario_unclear_and_an_idle_key_is_only_named() {
     assert!(project.read("junit.xml").contains("retry-max is not used as given"));
     project.run("report stored --summary").expect(0, &["retry-max", "is not used as given"]);
     project.run("explore keys.toml/redis --runs 2").expect(2, &unclear[1..]);
-}
-
-/// The stated time with two holders is never exceeded in simulation, and some run comes close to it.
-#[test]
-#[ignore = "needs the gate"]
-fn the_time_with_two_holders_is_a_close_upper_bound() {
-    let replicas = "replicas = 1, promotion = 'managed', detect = '100ms', promote = '1ms', redirect = '0s'";
-    let pause = "pause = { who = 'holder', hold = '5s' }";
-    let failover = "kill = { who = 'node' }\n[[fault]]\nat = '0s'\ndelay = { who = 'node-1-replica-1', by = '50ms', hold = '100ms' }";
-    for (hazard, lock, settings, fault, after) in [
-        (Hazard::Pause, "redis", "ttl = '4s'".to_owned(), pause, "3s"),
-        (Hazard::Pause, "redis", "ttl = '2s', renew = '1s'".to_owned(), pause, "2s"),
-        (Hazard::Pause, "redis", "ttl = '2s', renew = '1s', loss-notice = false".to_owned(), pause, "2s"),
-        (Hazard::Failover, "redlock", format!("nodes = 1, {replicas}"), failover, "10ms"),
-    ] {
-        let lock = format!("lock = '{lock}'\nsettings = {{ {settings} }}");
-        let file = format!("{lock}\n[environment]\npause.max = '5s'\nholds.max = '3s'");
-        let Advised { file, result, text } = Advised::of(&file);
-        let stated = result.two_holders(&file).into_iter().find(|it| it.hazard == Some(hazard));
-        let stated = stated.and_then(|it| it.longest).expect("two holders are possible");
-        assert!(text.contains("How long two may hold the lock at once"));
-        let scenario = parse_scenario(
-            "two",
-            &format!(
-                "title = 'Two'\nlength = '9s'\nnetwork.latency = {{ min = '1ms', max = '2500us' }}\nclients.count = 3\n\
-             [workload]\nhold = '3s'\nthink = '0s'\npatience = '9s'\nobeys-deadline = false\n[variant.it]\n{lock}\n\
-             [[fault]]\non = {{ event = 'acquired', after = {{ min = '0s', max = '{after}' }} }}\n{fault}"
-            ),
-        );
-        let overlaps = |seed| -> Vec<Span> {
-            let run = run_plan(&scenario.plan("it", seed));
-            let violations = run.judgement.of(EXCLUSIVE_BELIEF).expect("it is judged").violations();
-            let length = |evidence: &Evidence| match evidence {
-                Evidence::Overlap { from, until, .. } => Some(until.as_ref()?.since(*from)),
-                _ => None,
-            };
-            violations.iter().filter_map(|it| length(&it.evidence)).collect()
-        };
-        let longest = (0..40).flat_map(overlaps).max().expect("some run has two holders");
-        // One pair of holders shows at most the work of the second, however many follow each other in a pause.
-        let visible = stated.min(Span::from_secs(3));
-        assert!(Span(visible.0 / 4 * 3) < longest && longest <= stated, "{lock}: {longest} of {stated}");
-    }
 }

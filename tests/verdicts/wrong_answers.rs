@@ -1,13 +1,10 @@
 //! Tests of situations for which fencepost once gave a wrong answer.
 
-use crate::support::advice::{Advised, THOROUGH};
-use crate::support::{CATALOGUE, ROOT, parse_scenario, run_plan};
-use fencepost::StopFlag;
-use fencepost_job::advise::{AdviseOptions, Agreement, PlaceSample};
-use fencepost_job::remedies::remedies;
+use crate::support::headroom::Searched;
+use crate::support::{ROOT, parse_scenario, run_plan};
+use fencepost_job::headroom_search::{Agreement, Headroom, MissingFigure};
 use fencepost_model::property_name::NO_LOST_UPDATE;
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
-use fencepost_report as report;
 
 /// A leader that keeps working after failing to renew loses an update, even if the outage ends before the
 /// work does.
@@ -28,26 +25,15 @@ fn a_leader_that_cannot_renew_and_goes_on_working_does_damage() {
     assert!(!loses_update(true));
 }
 
-#[test]
-fn remedies_name_the_hazards_that_were_not_tested() {
-    let file = "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }\n\
-                [environment]\nholds = { max = '1s' }";
-    let Advised { file, result, .. } = Advised::of(file);
-    let found = remedies(&CATALOGUE, &file, &result, THOROUGH, &StopFlag::new(), &mut |_| {}).unwrap();
-    let text = report::remedies::markdown(&found);
-    assert!(text.contains("Not tested, because the file gives no figure: a pause"), "{text}");
-}
-
-/// Runs `advise` for a preset, trying only every 16th fault injection point.
-fn sampled(lock: &str, rest: &str) -> Advised {
-    let options = AdviseOptions { places: PlaceSample::Some { nth: 16, from: 0 }, ..THOROUGH };
-    Advised::with(&format!("lock = {{ preset = {lock} }}\n{rest}"), options, &StopFlag::new())
+/// Searches a preset, trying only every 16th fault injection point.
+fn sampled(lock: &str, rest: &str) -> Searched {
+    Searched::sampled(16, &format!("lock = {{ preset = {lock} }}\n{rest}"))
 }
 
 /// The computed tolerance for a hazard. Panics if the search found harm below it.
-fn limit(advised: &Advised, hazard: Hazard) -> ToleratedAmount {
-    let row = advised.row(hazard);
-    assert_ne!(row.agreement, Agreement::TooStrong, "{}", report::advice::derivation(&advised.result));
+fn limit(searched: &Searched, hazard: Hazard) -> ToleratedAmount {
+    let row = searched.row(hazard);
+    assert_ne!(row.agreement, Agreement::TooStrong, "{hazard}");
     row.formula.as_ref().expect("there is a formula").limit
 }
 
@@ -59,11 +45,11 @@ fn surveyed(id: &str, question: &str) -> f64 {
     text.trim_end_matches(" s").parse().expect("the answer is a time")
 }
 
-/// `advise` is close to what was measured with real libraries, and never more optimistic. The comparison
+/// The formulas are close to what was measured with real libraries, and never more optimistic. The comparison
 /// allows for the survey's rounding to 0.1 s.
 #[test]
 #[ignore = "needs the gate"]
-fn advice_is_close_to_real_libraries_and_never_more_optimistic() {
+fn formulas_are_close_to_real_libraries_and_never_more_optimistic() {
     let mut differences = Vec::new();
     for (id, lock, work) in [
         ("redis-py", "'redis-py', timeout = '30s'", "500ms"),
@@ -75,14 +61,14 @@ fn advice_is_close_to_real_libraries_and_never_more_optimistic() {
         ("curator", "'curator-mutex', members = 1", "1m"),
         ("consul-api", "'consul-lock', members = 1, agent-fails-too = false", "7500ms"),
     ] {
-        let advised = sampled(lock, &format!("[environment]\nholds = {{ max = '{work}' }}"));
-        let [pause, death] = [Hazard::Pause, Hazard::Death].map(|hazard| match limit(&advised, hazard) {
+        let searched = sampled(lock, &format!("[environment]\nholds = {{ max = '{work}' }}"));
+        let [pause, death] = [Hazard::Pause, Hazard::Death].map(|hazard| match limit(&searched, hazard) {
             ToleratedAmount::UpTo(Quantity::Span(span)) => span.as_millis() as f64 / 1e3,
             other => panic!("{id}: {other:?}"),
         });
         let real = (surveyed(id, "pause"), surveyed(id, "dead-holder"));
         if !(real.0 * 0.9..=real.0 + 0.1).contains(&pause) || !(real.1..=real.1 * 1.15).contains(&death) {
-            differences.push(format!("{id}: advised {pause} s and {death} s, measured {real:?}"));
+            differences.push(format!("{id}: computed {pause} s and {death} s, measured {real:?}"));
         }
     }
     assert!(differences.is_empty(), "{differences:#?}");
@@ -96,9 +82,9 @@ fn seconds(seconds: u64) -> ToleratedAmount {
 
 #[test]
 fn a_session_of_zookeeper_outlasts_long_work_and_ends_at_a_tick() {
-    let advised = sampled("'curator-mutex', sessionTimeoutMs = '6s'", LONG_WORK);
-    assert!(advised.result.long_work.is_none());
-    assert!((seconds(8)..seconds(9)).contains(&limit(&advised, Hazard::Death)));
+    let searched = sampled("'curator-mutex', sessionTimeoutMs = '6s'", LONG_WORK);
+    assert!(searched.result.long_work.is_none());
+    assert!((seconds(8)..seconds(9)).contains(&limit(&searched, Hazard::Death)));
 }
 
 #[test]
@@ -115,8 +101,8 @@ fn the_lock_delay_of_consul_does_not_protect_long_work() {
 
 #[test]
 fn a_fast_candidate_must_wait_for_the_renew_deadline() {
-    let advised = sampled("'client-go', LeaseDuration = '11s'", LONG_WORK);
-    assert_eq!(limit(&advised, Hazard::Drift), ToleratedAmount::UpTo(Quantity::Ppm(90_909)));
+    let searched = sampled("'client-go', LeaseDuration = '11s'", LONG_WORK);
+    assert_eq!(limit(&searched, Hazard::Drift), ToleratedAmount::UpTo(Quantity::Ppm(90_909)));
 }
 
 /// With their default settings, client-go, etcd's mutex and Curator fail after a long pause or outage unless
@@ -140,36 +126,35 @@ fn the_defaults_of_libraries_fail_as_their_maintainers_say() {
 #[ignore = "needs the gate"]
 fn a_leader_that_does_not_stop_at_once_does_not_survive_a_long_outage() {
     for option in ["ReleaseOnCancel = true", "stops-leading = false"] {
-        let advised = sampled(&format!("'client-go', {option}"), LONG_WORK);
-        assert!(limit(&advised, Hazard::Unreachable) < seconds(10), "{option}");
+        let searched = sampled(&format!("'client-go', {option}"), LONG_WORK);
+        assert!(limit(&searched, Hazard::Unreachable) < seconds(10), "{option}");
     }
 }
 
 #[test]
 fn lock_files_and_dynamodb_are_not_called_safe_too_soon() {
-    for (lock, answer) in [
-        ("'filelock'", "Not known: it depends on `mount`"),
-        ("'filelock', mount = 'local'", "Yes"),
-        ("'filelock', mount = 'nfs-nolock'", "No: "),
-        ("'go-lockfile', mount = 'local'", "No: nothing guarantees that this lock survives a death"),
-        ("'dynamodb-lock-client'", "No: any lost reply"),
+    assert_eq!(sampled("'filelock', mount = 'local'", LONG_WORK).is_safe(), Some(true));
+    for (lock, hazard, headroom) in [
+        ("'filelock'", Hazard::Failover, Headroom::NotKnown(MissingFigure::Deployment)),
+        ("'filelock', mount = 'nfs-nolock'", Hazard::Pause, Headroom::None),
+        ("'go-lockfile', mount = 'local'", Hazard::Death, Headroom::NotPromised),
+        ("'dynamodb-lock-client'", Hazard::LostReply, Headroom::None),
     ] {
-        let headline = sampled(lock, LONG_WORK).headline();
-        assert!(headline.starts_with(answer), "{lock}: {headline}");
+        assert_eq!(sampled(lock, LONG_WORK).row(hazard).headroom, headroom, "{lock}");
     }
 }
 
 #[test]
 fn tokens_and_keys_together_need_no_deadline() {
-    let advised = sampled("'etcd-mutex', WithTTL = '5s'", "gate = 'token-seq'\nprovider = 'once-per-key'");
-    assert_eq!(limit(&advised, Hazard::Pause), ToleratedAmount::Everything);
+    let searched = sampled("'etcd-mutex', WithTTL = '5s'", "gate = 'token-seq'\nprovider = 'once-per-key'");
+    assert_eq!(limit(&searched, Hazard::Pause), ToleratedAmount::Everything);
 }
 
 #[test]
 fn a_deadline_does_not_prevent_a_second_grant_after_a_clock_step() {
     for lock in ["'redsync'", "'redsync', servers = 3"] {
-        let advised = sampled(lock, &format!("obeys-deadline = true\n{LONG_WORK}"));
-        assert_eq!(limit(&advised, Hazard::ClockStep), seconds(0));
+        let searched = sampled(lock, &format!("obeys-deadline = true\n{LONG_WORK}"));
+        assert_eq!(limit(&searched, Hazard::ClockStep), seconds(0));
     }
 }
 
@@ -177,5 +162,5 @@ fn a_deadline_does_not_prevent_a_second_grant_after_a_clock_step() {
 fn the_search_finds_harm_that_only_a_short_outage_does() {
     let file = "lock = { preset = 'node-redlock', using = true }\n\
                 [environment]\nunreachable = { max = '45s' }\nholds = { max = '3s' }";
-    assert_eq!(Advised::of(file).result.disagreements().count(), 0);
+    assert_eq!(Searched::of(file).row(Hazard::Unreachable).agreement, Agreement::Agree);
 }

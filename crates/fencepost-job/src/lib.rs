@@ -8,18 +8,19 @@
 //! | `kind.rs`, `fix.rs`, `misfit.rs` | the kinds of job, each with its harm, its fixes, and the locks that cannot do it |
 //! | `scenarios/` | the only writer of a job's scenarios |
 //! | `margins/` | the faults that a lock tolerates |
+//! | `headroom_search/` | the search around the faults that a user has measured, or has floors for |
 //! | `changes/`, `trials/` | the settings and cures that a user could take, and the runs that confirm one |
 //! | `lock_facts/` | the tokens, outages and cost of a lock |
 //! | `mixed.rs`, `operations.rs`, `mistake.rs` | runs with several kinds of fault, with maintenance, and with a mistake |
 //! | `answer/` | the result, with the headroom and the choice |
 //! | `guard/` | floors and baselines |
-//! | `views/` | the results of `advise` and `remedies` |
 
 mod answer;
 mod changes;
 pub mod file;
 mod fix;
 pub mod guard;
+pub mod headroom_search;
 mod kind;
 mod lock_facts;
 mod margins;
@@ -34,7 +35,6 @@ mod scenarios;
 #[cfg(test)]
 mod testing;
 mod trials;
-mod views;
 
 pub use answer::choice::{Choice, Objection, is_for_production};
 pub use answer::headroom::FaultHeadroom;
@@ -57,7 +57,6 @@ pub use rows::{JobRow, named_variants};
 pub use scenarios::faults::{JobScenario, LARGEST_DRIFT};
 pub use scenarios::times::work_under;
 pub use trials::widening::{ShorterOutage, Widening};
-pub use views::{advise, remedies};
 
 use fencepost_explore::grid::GridTable;
 use fencepost_sweep::{ReplayError, RunEvent};
@@ -96,8 +95,8 @@ pub fn answer(
     on_event(JobEvent::Table(&job.table, &answer));
 
     if let Some(guard) = request.guard() {
-        let advised = answer.add_headroom(&job, &guard.job)?;
-        answer.guard = Some(guard.judge(&job, &answer.named_limits(), &advised)?);
+        let searches = answer.add_headroom(&job, &guard.job)?;
+        answer.guard = Some(guard.judge(&job, &answer.named_limits(), &searches)?);
     }
     if wanted == Wanted::Everything && !answer.compares_locks {
         answer.add_facts(&job);

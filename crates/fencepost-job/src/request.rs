@@ -7,11 +7,10 @@ use crate::guard::writing::{Accept, new_file, with_floors};
 use crate::kind::JobKind;
 use crate::margins::limits::LockLimits;
 use crate::misfit::{beyond_simulator, check_kinds};
-use crate::rows::{JobRow, untested_workload};
+use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::{Times, work_under};
 use fencepost_model::{Commit, FaultKind, Span};
-use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_scenario::{Job, Variant, parse};
 use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::{Catalogue, Harm, Refused, SelectedScenario, Selection};
@@ -72,20 +71,6 @@ impl Request {
         // A guard reports these places itself.
         notes.extend(guard.job.unchecked.iter().filter(|_| !guard.judges()).map(|it| it.sentence()));
         Ok(Request::new(catalogue, rows, notes, Source::File(Box::new(guard))))
-    }
-
-    /// The job of a file, without its floors and its headroom. `None` if no recommendation can follow from its table.
-    pub fn for_recommendation(catalogue: &Catalogue, file: &LoadedJob) -> Option<Request> {
-        let rows = file.rows(catalogue).ok()?;
-        let can_be_recommended = |row: &JobRow| {
-            row.is_shipped_model(catalogue)
-                && row.lock.lease().is_none_or(|lease| JOB_TIMES.contains(&lease))
-                && row.kind() == JobKind::Row
-                && row.job.mistake.is_none()
-                && untested_workload(&row.job).is_none()
-        };
-        let source = Source::Locks(file.text.clone());
-        rows.iter().all(can_be_recommended).then(|| Request::new(catalogue, rows, Vec::new(), source))
     }
 
     /// Multiplies the runs that try to refute each margin.

@@ -110,11 +110,6 @@ pub(crate) fn is_local(lock: &Variant) -> bool {
     (lock.descriptor.machines)(&lock.settings).iter().any(|machine| machine.role == "kernel")
 }
 
-/// The workload that a job names, if the runs of `advise` and `remedies` have another one. They update one row.
-pub(crate) fn untested_workload(job: &Job) -> Option<&'static str> {
-    job.workload.filter(|name| ![USUAL_WORKLOAD, JobKind::Row.word()].contains(name))
-}
-
 impl std::fmt::Debug for JobRow {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         f.debug_struct("JobRow")

@@ -4,13 +4,7 @@ use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::{Headroom, MeasuredTolerance};
 use fencepost_model::Hazard;
 
-/// A minimal result of `advise` for one hazard, without a formula and without an amount from the user.
+/// A minimal result for one hazard, without a formula and without an amount from the user.
 pub(crate) fn row(hazard: Hazard, measured: MeasuredTolerance, headroom: Headroom) -> HazardResult {
-    HazardResult {
-        searched: measured,
-        measured,
-        headroom,
-        placements: 1,
-        ..HazardResult::untried(hazard, None)
-    }
+    HazardResult { measured, headroom, placements: 1, ..HazardResult::untried(hazard, None) }
 }

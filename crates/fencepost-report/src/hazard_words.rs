@@ -1,11 +1,9 @@
 //! Phrases for the tolerance of a lock and the headroom that is left.
 
-use crate::formatting::{counted, roughly};
+use crate::formatting::counted;
 use fencepost_explore::margin::Axis;
 use fencepost_job::HazardFacts;
-use fencepost_job::advise::{
-    Agreement, HazardResult, Headroom, MeasuredTolerance, MissingFigure, environment_key,
-};
+use fencepost_job::headroom_search::{Headroom, MissingFigure, environment_key};
 use fencepost_model::{Hazard, Span};
 
 /// Formats a fault size in the unit that `axis` uses: a duration, a drift or a count.
@@ -28,16 +26,6 @@ pub(crate) fn exact(span: Span) -> String {
     }
 }
 
-/// Formats a long duration; multiples of a day are given in days.
-pub(crate) fn long(span: Span) -> String {
-    match span.0 {
-        0 => span.to_string(),
-        nanos if nanos % DAY == 0 => counted(nanos / DAY, "day"),
-        _ if span > Span::from_secs(300) => roughly(span),
-        nanos => time(nanos),
-    }
-}
-
 /// Formats an amount of a hazard in its unit: a duration, a drift or a count.
 pub(crate) fn hazard_amount(hazard: Hazard, amount: u64) -> String {
     match hazard {
@@ -56,47 +44,6 @@ fn time(nanos: u64) -> String {
         }
         millis => exact(Span::from_secs(millis / 1_000)),
     }
-}
-
-/// The name of the longest outage in which a healthy holder keeps its lock, in tables and under `[floor]`.
-pub(crate) const KEEPS_LOCK: &str = "keeps-lock";
-pub(crate) const KEEPS_LOCK_MEANING: &str = "the longest outage in which a healthy holder keeps its lock";
-
-/// Whether the user's own amount is more than the lock tolerates.
-pub(crate) fn is_exceeded(row: &HazardResult) -> bool {
-    row.user_amount.is_some_and(|yours| yours > 0)
-        && matches!(row.headroom, Headroom::Short(_) | Headroom::None)
-}
-
-/// Says how much of the hazard the lock tolerates.
-pub fn tolerance(row: &HazardResult) -> String {
-    match row.measured {
-        MeasuredTolerance::NotTried if matches!(row.headroom, Headroom::NotKnown(_)) => {
-            "not known".to_owned()
-        }
-        MeasuredTolerance::NotTried if row.headroom == Headroom::BrokenAnyway => "-".to_owned(),
-        MeasuredTolerance::NotTried => "does not apply".to_owned(),
-        // No tested size of the hazard did harm. Without a formula to confirm that, report the largest tested
-        // size as a lower bound.
-        MeasuredTolerance::Everything { tried } if row.agreement == Agreement::NoFormula => {
-            format!("{} or more", value(row.axis, tried))
-        }
-        MeasuredTolerance::Everything { .. } if row.headroom == Headroom::NotPromised => {
-            "not guaranteed".to_owned()
-        }
-        MeasuredTolerance::Everything { .. } => "any amount".to_owned(),
-        MeasuredTolerance::Nothing => "nothing".to_owned(),
-        MeasuredTolerance::UpTo { .. } if row.headroom == Headroom::None => "nothing".to_owned(),
-        MeasuredTolerance::UpTo { safe, .. } => value(row.axis, safe),
-        MeasuredTolerance::Within(longest) => format!("free again in {}", time(longest)),
-        MeasuredTolerance::Never => "never free again".to_owned(),
-    }
-}
-
-/// Says by how much the lock's tolerance exceeds the user's hazard, or which input is missing to compute
-/// that.
-pub fn headroom(row: &HazardResult) -> String {
-    headroom_in_words(row.hazard, row.headroom)
 }
 
 pub(crate) fn headroom_in_words(hazard: Hazard, headroom: Headroom) -> String {

@@ -4,8 +4,7 @@ use crate::sentence;
 use fencepost_sweep::{Replayed, Row, RunEvent};
 use serde_json::{Value, json};
 
-/// The field `format` of the JSON that `advise`, `remedies`, `explore`, `margin`, `necessary`, `detection`, `try`
-/// and `survey` write.
+/// The field `format` of the JSON that `explore`, `margin`, `necessary`, `detection`, `try` and `survey` write.
 pub const RESULT_FORMAT: u32 = 1;
 
 /// Adds the field `format` to a result.

@@ -4,12 +4,12 @@
 //!
 //! Texts may contain ANSI colours. The caller strips them where they are not wanted.
 
-pub mod advice;
 mod assumption_cure;
 mod assumption_text;
 pub mod ci;
 mod comparison;
 pub mod detection;
+pub mod floor_failure;
 pub mod formatting;
 pub mod grid;
 mod hazard_words;
@@ -29,7 +29,6 @@ mod paint;
 pub mod program;
 #[doc(hidden)]
 pub mod recipe;
-pub mod remedies;
 mod replay;
 pub mod search;
 pub mod sentence;

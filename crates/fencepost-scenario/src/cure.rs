@@ -1,4 +1,4 @@
-//! The changes to a program that can keep a second holder from the data. `compare`, `remedies` and `advise` try them.
+//! The changes to a program that can keep a second holder from the data. `compare` tries them.
 
 use crate::{Adjustment, Variant, Vocabulary};
 use fencepost_model::property_name::{FENCING, NO_LOST_UPDATE};

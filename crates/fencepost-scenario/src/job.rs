@@ -1,4 +1,4 @@
-//! The job that a user does under a lock. `compare`, `verify` and `advise` all take this one description.
+//! The job that a user does under a lock. `compare` and `verify` both take this one description.
 
 use crate::Vocabulary;
 use fencepost_model::Span;

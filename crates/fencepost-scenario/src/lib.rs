@@ -84,8 +84,8 @@ mod world;
 pub use accept::{ExpectationChange, NewExpectation, accept};
 pub use adjust::Adjustment;
 pub use advice::{
-    Advice, ClockFigures, Environment, FailoverFigures, HoldFigures, JobFile, JobLock, LeastTolerance,
-    LogSource, MarginFloor, RequiredTolerance, TimeSample, is_job_file, parse_advice, parse_job,
+    Advice, ClockFigures, Environment, FailoverFigures, JobFile, JobLock, LeastTolerance, LogSource,
+    MarginFloor, RequiredTolerance, TimeSample, is_job_file, parse_advice, parse_job,
 };
 pub use chosen_preset::ChosenPreset;
 pub use cure::{Cure, FENCED};

@@ -315,7 +315,7 @@ fn gate(
 }
 
 /// Reads the lock of an advice file, whose top level has the same keys as a scenario's `[variant.NAME]`.
-pub(crate) fn advised(
+pub(crate) fn of_job_file(
     top: &Section<'_>,
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
@@ -329,7 +329,7 @@ pub(crate) fn advised(
         && variant.is_semaphore()
         && (variant.gate != Gate::None || variant.provider.is_some())
     {
-        let message = "`advise` judges only the number of holders of a semaphore".to_owned();
+        let message = "only the number of holders of a semaphore is judged".to_owned();
         let help = "remove `gate` and `provider`, or name the mutex of the same store";
         errors.add("unknown-gate", top.key_span("lock"), message, "it protects no data", help);
     }

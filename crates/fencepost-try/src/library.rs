@@ -1,6 +1,6 @@
 //! Recognises the lock library of a program by a script that only this library sends.
 
-/// A lock library with a preset for `fencepost advise`.
+/// A lock library with a preset in the simulator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LockLibrary {
     pub preset: &'static str,

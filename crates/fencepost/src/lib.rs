@@ -188,8 +188,6 @@ const fn edits_plans(command: &Command) -> bool {
             | Command::Necessary(_)
             | Command::Detection(_)
             | Command::Shrink(_)
-            | Command::Advise(_)
-            | Command::Remedies(_)
     )
 }
 

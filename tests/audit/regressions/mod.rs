@@ -91,7 +91,7 @@ fn margin_finds_the_rare_failure_that_the_grid_finds() {
 /// The grid loses an update if etcd's leader is without power for 14 s.
 #[test]
 #[ignore = "needs the gate"]
-fn advise_limits_a_failover_if_the_client_waits_for_the_dead_server() {
+fn the_headroom_for_a_failover_is_limited_if_the_client_waits_for_the_dead_server() {
     assert_commands_agree(&saved("client-waits-for-dead-leader"), Harm::Data, 14.0);
 }
 

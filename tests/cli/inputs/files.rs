@@ -1,10 +1,10 @@
 //! Tests encodings, size limits, bare numbers and logs of pauses.
 
 use crate::support::{CATALOGUE, TempProject};
+use fencepost_job::file::LoadedJob;
 use fencepost_model::Span;
 use fencepost_scenario::parse_advice;
 
-/// An advice file whose answer needs few runs.
 const ADVICE: &str = "lock = { preset = 'redis-py', timeout = 10 }\n";
 
 fn utf_16(text: &str) -> Vec<u8> {
@@ -19,7 +19,8 @@ fn every_toml_file_may_be_utf_16() {
     project.run("run a.toml").expect(1, &["Für Bestellungen", "3 runs"]);
     project.run("run a.toml --accept-weaker").expect(0, &["Accepted"]);
     project.write("lock.toml", utf_16(ADVICE));
-    project.run("advise lock.toml").expect(0, &["`timeout = 10` is in seconds, as in the library: 10s"]);
+    let job = LoadedJob::read(&CATALOGUE, &project.path("lock.toml")).unwrap();
+    assert_eq!(job.file.locks[0].advice.variant.lease(), Some(Span::from_secs(10)));
 }
 
 #[test]
@@ -38,7 +39,7 @@ fn a_file_without_an_end_is_refused() {
         std::fs::create_dir(project.path(link).with_file_name("")).unwrap();
         std::os::unix::fs::symlink("/dev/zero", project.path(link)).unwrap();
     }
-    for args in ["advise /dev/zero", "try /dev/zero", "run trivial"] {
+    for args in ["try /dev/zero", "compare lock.toml", "run trivial"] {
         project.run(args).expect(254, &["cannot be read", "it is too long"]);
     }
     std::fs::remove_file(project.path(".config/fencepost.toml")).unwrap();
@@ -50,7 +51,7 @@ fn a_pasted_character_is_named() {
     let project = TempProject::new();
     project.write("a.toml", "title\u{a0}= 'a'\n");
     project.write(".config/fencepost.toml", "[profile.default]\nformat = “json”\n");
-    for args in ["replay a.toml", "advise a.toml", "try a.toml"] {
+    for args in ["replay a.toml", "compare a.toml", "try a.toml"] {
         project.run(args).expect(254, &["no-break space"]);
     }
     project.run("run trivial").expect(254, &["curly quotes"]);
@@ -113,11 +114,11 @@ fn bare_numbers_have_the_units_of_their_libraries() {
 #[test]
 fn a_pause_that_cannot_be_read_is_never_a_yes() {
     let project = TempProject::new();
-    let lock = "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }\n[environment]\n\
-                pause.from = 'gc.log'\nholds.max = '1s'\nunreachable.max = '1s'\nclock.step = '1ms'\n";
+    let lock = "lock = 'coordinator'\nsettings.ttl = '3s'\nfloor.outage = '1m'\n\
+                [environment]\npause.from = 'gc.log'\nholds.max = '1s'";
     project.write("lock.toml", lock);
     let pause = "[1.000s][info][gc] GC(0) Pause Full (System.gc()) 24M->4M(256M)";
     project.write("gc.log", format!("{pause} 5.000ms\r{pause} 12345.6"));
-    let answer = "Not known: the log may report a longer pause in 1 line";
-    project.run("advise lock.toml --format json").expect(0, &[answer, "\"safe\":null"]);
+    let answer = ["pause (5ms): not guaranteed", "1 line that may report a pause could not be read"];
+    project.run("compare lock.toml").expect(0, &answer);
 }

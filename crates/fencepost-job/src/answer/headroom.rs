@@ -3,22 +3,21 @@
 use super::JobAnswer;
 use crate::changes::steps::Steps;
 use crate::file::LoadedJob;
+use crate::headroom_search::{HeadroomOptions, HeadroomResult, search};
 use crate::margins::hazard::{HazardFacts, scenarios_of, stated_amount};
 use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::Headroom;
 use crate::margins::limits::{ColumnLimit, GuardedHarm};
-use crate::margins::study::{AdviseOptions, Study};
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
-use crate::views::advise::{AdviceResult, advise_on};
 use fencepost_explore::grid::{Cell, Column};
 use fencepost_explore::tolerance::PlaceSample;
 use fencepost_model::number_text::counted;
 use fencepost_model::{Hazard, Span};
 use fencepost_scenario::Advice;
-use fencepost_sweep::ReplayError;
 use fencepost_sweep::store::SettingChange;
+use fencepost_sweep::{Refused, ReplayError};
 use serde::{Deserialize, Serialize};
 use std::num::NonZero;
 
@@ -41,25 +40,42 @@ impl FaultHeadroom {
     }
 }
 
+/// The outcome of the search for the headroom of one lock.
+pub(crate) enum LockSearch {
+    /// The file has no floor and no measurement that needs a search.
+    NotNeeded,
+    /// The fault-free run could not be set up.
+    Refused(Refused),
+    Done(Box<HeadroomResult>),
+}
+
+impl LockSearch {
+    fn result(&self) -> Option<&HeadroomResult> {
+        match self {
+            LockSearch::Done(result) => Some(result),
+            LockSearch::NotNeeded | LockSearch::Refused(_) => None,
+        }
+    }
+}
+
 impl JobAnswer {
-    /// Searches around the faults that the file has measured, or has floors for. Returns what `advise` prints for each
-    /// lock, or `None` for a lock that was not searched.
+    /// Searches around the faults that the file has measured, or has floors for. Returns one entry for each lock.
     pub(crate) fn add_headroom(
         &mut self,
         job: &SearchedJob<'_>,
         file: &LoadedJob,
-    ) -> Result<Vec<Option<AdviceResult>>, ReplayError> {
+    ) -> Result<Vec<LockSearch>, ReplayError> {
         let named = job.rows.iter().zip(&mut self.rows).filter(|(row, _)| row.cure_of.is_none());
         let mut all = Vec::new();
         for ((row, answer), lock) in named.zip(file.placed_locks()) {
             let lock = lock.lock();
             let search = HeadroomSearch { job, row, advice: &lock.advice };
-            let advised = search.advised()?;
+            let outcome = search.run()?;
             let hazards = Hazard::ALL.iter().filter(|_| !job.what_if.stop.is_raised());
             answer.headroom =
-                hazards.filter_map(|(hazard, ..)| search.of(*hazard, advised.as_ref())).collect();
-            answer.headroom_doubts = doubts(&lock.advice, advised.as_ref());
-            all.push(advised);
+                hazards.filter_map(|(hazard, ..)| search.of(*hazard, outcome.result())).collect();
+            answer.headroom_doubts = doubts(&lock.advice, outcome.result());
+            all.push(outcome);
         }
         Ok(all)
     }
@@ -72,7 +88,7 @@ struct HeadroomSearch<'a> {
 }
 
 impl HeadroomSearch<'_> {
-    fn advised(&self) -> Result<Option<AdviceResult>, ReplayError> {
+    fn run(&self) -> Result<LockSearch, ReplayError> {
         let (what_if, advice) = (self.job.what_if, self.advice);
         let has_floor = !advice.floor.is_empty() || advice.keeps_lock_floor.is_some();
         let is_model = self.row.is_shipped_model(what_if.catalogue);
@@ -81,27 +97,31 @@ impl HeadroomSearch<'_> {
             Hazard::Failover => advice.environment.failover.is_some(),
             _ => stated_amount(hazard, advice).is_some(),
         };
-        let is_wanted = |hazard| has_floor || is_model && is_measured(hazard);
-        if !Hazard::ALL.iter().any(|(hazard, ..)| is_wanted(*hazard)) {
-            return Ok(None);
+        let all = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
+        let hazards = Vec::from_iter(all.filter(|hazard| has_floor || is_model && is_measured(*hazard)));
+        if hazards.is_empty() {
+            return Ok(LockSearch::NotNeeded);
         }
         let jobs = NonZero::new(self.job.threads);
-        let options = AdviseOptions { runtime: what_if.runtime, jobs, places: PlaceSample::All };
-        let study = Study::begin(what_if.catalogue, advice, options, what_if.stop).ok();
-        study.map(|study| advise_on(study, advice, &is_wanted, &mut |_| {})).transpose()
+        let options = HeadroomOptions { runtime: what_if.runtime, jobs, places: PlaceSample::All };
+        match search(what_if.catalogue, advice, &hazards, options, what_if.stop) {
+            Ok(result) => Ok(LockSearch::Done(Box::new(result))),
+            Err(ReplayError::Refused(refused)) => Ok(LockSearch::Refused(refused)),
+            Err(error) => Err(error),
+        }
     }
 
     /// `None` if the user has not measured this hazard.
-    fn of(&self, hazard: Hazard, advised: Option<&AdviceResult>) -> Option<FaultHeadroom> {
+    fn of(&self, hazard: Hazard, searched: Option<&HeadroomResult>) -> Option<FaultHeadroom> {
         let measured = stated_amount(hazard, self.advice)?;
         let family = HazardFacts::of(hazard).column;
         let mut cells =
             family.map(|it| self.job.table.family(self.job.in_grid(self.row), it)).unwrap_or_default();
         cells.retain(|(column, _)| scenarios_of(hazard).iter().any(|it| it.word() == column.scenario.id));
         let column = family.and_then(|family| ColumnLimit::of(&cells, GuardedHarm::Data, family));
-        let result = advised.and_then(|it| it.row(hazard));
+        let result = searched.and_then(|it| it.row(hazard));
         let mut headroom = least_headroom(result, column.as_ref(), measured);
-        if !doubts(self.advice, advised).is_empty()
+        if !doubts(self.advice, searched).is_empty()
             && matches!(headroom, Headroom::Left(_) | Headroom::Unlimited)
         {
             headroom = Headroom::NotPromised;
@@ -111,7 +131,7 @@ impl HeadroomSearch<'_> {
         let steps = Steps::of(self.row, &vocabulary);
         let is_confirmed =
             |it: &&HazardResult| it.hazard == hazard && it.remedy.as_ref().is_some_and(|it| it.confirmed);
-        let mut proposals = advised.into_iter().flat_map(AdviceResult::proposals);
+        let mut proposals = searched.into_iter().flat_map(HeadroomResult::proposals);
         let proposed =
             proposals.find(|it| it.rows.iter().any(is_confirmed)).and_then(|it| steps.with(&it.changes));
         let restored = match column {
@@ -150,13 +170,13 @@ impl HeadroomSearch<'_> {
 }
 
 /// A sentence for each part of the file that was not understood, or not used as given.
-fn doubts(advice: &Advice, advised: Option<&AdviceResult>) -> Vec<String> {
+fn doubts(advice: &Advice, searched: Option<&HeadroomResult>) -> Vec<String> {
     let log = advice.environment.pause.as_ref().and_then(|pause| pause.from.as_ref());
     let unread = log.filter(|log| log.unreadable_lines > 0).map(|log| {
         let lines = counted(log.unreadable_lines as u64, "line");
         format!("in `{}`, {lines} that may report a pause could not be read", log.file)
     });
-    let unused = advised.into_iter().flat_map(AdviceResult::not_as_given).map(ToString::to_string);
+    let unused = searched.into_iter().flat_map(|it| &it.not_as_given).map(ToString::to_string);
     unread.into_iter().chain(unused).collect()
 }
 

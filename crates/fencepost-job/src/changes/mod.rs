@@ -7,7 +7,7 @@ pub(crate) mod cures;
 mod fixes;
 pub(crate) mod steps;
 
-use fencepost_model::{Commit, Gate, Hazard, SettingKind, SettingSpec, SettingValue, Span, VERSION};
+use fencepost_model::{Commit, Gate, SettingKind, SettingSpec, SettingValue, Span, VERSION};
 use fencepost_scenario::{Advice, Variant, Vocabulary};
 
 /// An option whose value is a duration.
@@ -44,36 +44,15 @@ impl SuggestedChange {
 /// A change that restores the headroom for a hazard.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Remedy {
-    pub change: SuggestedChange,
-    /// Further options that have to change together with it.
-    pub along_with: Vec<SuggestedChange>,
-    /// The tolerance after the change; `None` if it is unlimited. For the holder's death, the longest wait.
-    pub tolerance: Option<u64>,
+    /// The options that have to change together.
+    pub changes: Vec<SuggestedChange>,
     /// Whether simulation confirmed the change: with the new value, the hazard did no harm up to the required
     /// tolerance.
     pub confirmed: bool,
-    /// Whether the change aims at twice the user's amount, because the file names no headroom.
-    pub is_doubled: bool,
-    /// Whether it changes an option of the server, which the user may not own.
-    pub is_of_server: bool,
-    /// The other hazards for which the change takes needed tolerance away. Empty unless nothing else meets a floor.
-    pub weakens: Vec<Hazard>,
-    /// The new wait for a dead holder's lock, if the change makes it longer.
-    pub longer_takeover: Option<u64>,
-}
-
-impl Remedy {
-    /// All options that change.
-    pub fn changes(&self) -> Vec<SuggestedChange> {
-        [std::slice::from_ref(&self.change), &self.along_with].concat()
-    }
 }
 
 /// Options that state a fact, or that change what the lock is for.
 const FIXED: [&str; 8] = [VERSION, "data", "servers", "members", "nodes", "replicas", "promotion", "permits"];
-
-/// The value of `persistence` with which a server syncs to disk before it answers, and so loses nothing.
-pub(crate) const DURABLE: &str = "aof-always";
 
 /// Whether an option belongs to the server, which may be run by somebody else. The description of such an option
 /// in a preset begins with "setting of".

@@ -1,15 +1,15 @@
 //! Holds the locks of a job file against all their floors, and against an earlier run.
 
 use super::causes::Causes;
-use super::hazards::{HeadroomLoss, headroom_losses};
+use super::hazards::{FloorFailure, floor_failures};
 use super::losses::{losses, notices};
 use super::sources::{changed_references, merged, unchecked_places};
 use super::writing::{Accept, with_floors};
 use super::{GuardResult, GuardedLock, Measured, Notice, NoticeLevel};
+use crate::answer::headroom::LockSearch;
 use crate::file::LoadedJob;
 use crate::margins::limits::LockLimits;
 use crate::margins::table::SearchedJob;
-use crate::views::advise::AdviceResult;
 use fencepost_scenario::Advice;
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::SettingChange;
@@ -21,7 +21,7 @@ pub struct Guard {
     pub baseline: Option<Baseline>,
     pub accept: Option<Accept>,
     /// Describes a broken floor that stands directly under `[floor]`.
-    pub describe: fn(&Advice, &HeadroomLoss) -> String,
+    pub describe: fn(&FloorFailure) -> String,
 }
 
 /// The locks of an earlier version of the file, each with its limits.
@@ -34,14 +34,14 @@ impl Guard {
         self.baseline.is_some() || self.accept.is_some() || has_floors
     }
 
-    /// `limits` and `advised` have one entry for each row of the file.
+    /// `limits` and `searches` have one entry for each row of the file.
     pub(crate) fn judge(
         &self,
         searched: &SearchedJob<'_>,
         limits: &[LockLimits],
-        advised: &[Option<AdviceResult>],
+        searches: &[LockSearch],
     ) -> Result<GuardResult, Refused> {
-        assert_eq!([limits.len(), advised.len()], [self.job.placed_locks().len(); 2]);
+        assert_eq!([limits.len(), searches.len()], [self.job.placed_locks().len(); 2]);
         let is_stopped = searched.what_if.stop.is_raised();
         let accepted_text = if is_stopped { None } else { self.accepted_text(limits)? };
         let read = |text| LoadedJob::of_text(searched.what_if.catalogue, &self.job.path, text);
@@ -59,8 +59,8 @@ impl Guard {
             return Ok(result);
         }
         self.judge_margins(&mut result, searched, job, limits);
-        for ((lock, guarded), advised) in job.placed_locks().into_iter().zip(&result.locks).zip(advised) {
-            result.notices.extend(self.other_floors(&lock.lock().advice, guarded, advised.as_ref()));
+        for ((lock, guarded), search) in job.placed_locks().into_iter().zip(&result.locks).zip(searches) {
+            result.notices.extend(self.other_floors(&lock.lock().advice, guarded, search));
         }
         result.notices.extend(unchecked_places(job, &result.locks[0]));
         result.notices = merged(result.notices, &result.locks);
@@ -110,27 +110,23 @@ impl Guard {
     }
 
     /// Checks the floors that stand directly under `[floor]`.
-    fn other_floors(
-        &self,
-        advice: &Advice,
-        lock: &GuardedLock,
-        advised: Option<&AdviceResult>,
-    ) -> Vec<Notice> {
+    fn other_floors(&self, advice: &Advice, lock: &GuardedLock, search: &LockSearch) -> Vec<Notice> {
         if lock.other_floors.is_empty() {
             return Vec::new();
         }
-        let Some(advised) = advised else {
-            let text = "`[floor]` cannot be checked; `fencepost advise` says why".to_owned();
-            return vec![lock.notice(NoticeLevel::Unclear, "floor", text)];
-        };
-        let failure = |loss: &HeadroomLoss| {
+        let notice = |failure: &FloorFailure| {
             lock.notice(
                 NoticeLevel::Failure,
-                &format!("floor.{}", loss.hazard),
-                (self.describe)(advice, loss),
+                &format!("floor.{}", failure.hazard()),
+                (self.describe)(failure),
             )
         };
-        headroom_losses(advice, advised, None).iter().map(failure).collect()
+        let text = match search {
+            LockSearch::Done(result) => return floor_failures(advice, result).iter().map(notice).collect(),
+            LockSearch::Refused(refused) => format!("`[floor]` cannot be checked: {}", first_line(refused)),
+            LockSearch::NotNeeded => "`[floor]` was not checked".to_owned(),
+        };
+        vec![lock.notice(NoticeLevel::Unclear, "floor", text)]
     }
 
     fn accepted_text(&self, limits: &[LockLimits]) -> Result<Option<String>, Refused> {
@@ -143,6 +139,11 @@ impl Guard {
         })?;
         Ok(Some(text).filter(|text| *text != self.text))
     }
+}
+
+fn first_line(refused: &Refused) -> String {
+    let text = refused.to_string();
+    text.lines().next().unwrap_or_default().to_owned()
 }
 
 fn locks_of(job: &LoadedJob) -> Vec<GuardedLock> {

@@ -8,7 +8,7 @@ mod sources;
 pub mod writing;
 
 pub use crate::file::reference::Place;
-pub use hazards::{HeadroomLoss, HeadroomLossReason, OptionDifference, changes, headroom_losses};
+pub use hazards::{FloorFailure, floor_failures};
 pub use judge::{Baseline, Guard};
 pub use losses::{Floor, Loss, todays_floors};
 
@@ -44,7 +44,7 @@ pub struct GuardedLock {
     /// The keys that the runs depend on, with their values as TOML.
     pub values: BTreeMap<String, String>,
     pub floors: BTreeMap<String, Floor>,
-    /// The floors that `advise` measures, with their values as TOML.
+    /// The floors that the search for headroom checks, with their values as TOML.
     pub other_floors: BTreeMap<String, String>,
     /// The line that gives each value, which may be in the application's own file.
     pub places: BTreeMap<String, Place>,

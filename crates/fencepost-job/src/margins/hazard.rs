@@ -10,7 +10,7 @@ use fencepost_model::{Gate, Hazard, property_name};
 use fencepost_scenario::{Advice, Environment, Variant};
 
 /// The properties whose violations are reported.
-pub const REPORTED_PROPERTIES: [&str; 6] = [
+const REPORTED_PROPERTIES: [&str; 6] = [
     property_name::EXCLUSIVE_GRANT,
     property_name::EXCLUSIVE_BELIEF,
     property_name::CAPACITY,

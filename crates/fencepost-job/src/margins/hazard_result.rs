@@ -15,8 +15,6 @@ pub struct HazardResult {
     pub axis: Option<Axis>,
     /// The tolerance according to the lock's formula, with its derivation.
     pub formula: Option<Tolerance>,
-    /// The tolerance that the search found.
-    pub searched: MeasuredTolerance,
     /// The tolerance to report: the smaller of the one from the lock's formula and the one that the search
     /// found.
     pub measured: MeasuredTolerance,
@@ -40,7 +38,6 @@ impl HazardResult {
             hazard,
             axis,
             formula: None,
-            searched: MeasuredTolerance::NotTried,
             measured: MeasuredTolerance::NotTried,
             agreement: Agreement::NoFormula,
             user_amount: None,

@@ -18,7 +18,7 @@ use fencepost_model::{
 };
 use fencepost_scenario::{LeastTolerance, Variant};
 use fencepost_sim::RunResult;
-use std::cell::RefCell;
+use std::cell::OnceCell;
 use std::sync::Arc;
 
 /// An outage at one point of a run. Its length is set when it is tried.
@@ -93,7 +93,6 @@ pub(crate) struct KeptLock {
     pub row: HazardResult,
     /// For each kind of outage that cost the lock, the point at which the shortest one did.
     pub worst: Vec<Outage>,
-    pub runs: u64,
 }
 
 /// Searches for the longest outage that a holder survives wherever it begins. `None` if the lock excludes
@@ -106,7 +105,7 @@ pub(crate) fn measure(study: &Study<'_>) -> Result<Option<KeptLock>, String> {
     }
     let yours = user_amount(hazard, &study.advice.environment, variant);
     let row = HazardResult { user_amount: yours, ..HazardResult::untried(hazard, Some(Axis::CutHold)) };
-    let mut kept = KeptLock { row, worst: Vec::new(), runs: 0 };
+    let mut kept = KeptLock { row, worst: Vec::new() };
     if study.calm.hold.is_none() && lease_can_end_mid_work(&study.advice) {
         kept.row.headroom = Headroom::NotKnown(MissingFigure::Holds);
         return Ok(Some(kept));
@@ -135,7 +134,6 @@ pub(crate) fn measure(study: &Study<'_>) -> Result<Option<KeptLock>, String> {
         true => MeasuredTolerance::Everything { tried },
         false => MeasuredTolerance::UpTo { safe, breaks: safe + 1 },
     };
-    row.searched = if safe == start { MeasuredTolerance::Everything { tried: safe } } else { row.measured };
     row.agreement = if study.formula(hazard).is_some() { Agreement::Agree } else { Agreement::NoFormula };
     row.headroom = headroom(row.measured, None, row.agreement, yours);
     Ok(Some(kept))
@@ -150,21 +148,24 @@ impl KeptLock {
         let baseline = Arc::new(target.fault_free_plan(0));
         let recorded = target.history_with_places(&baseline)?;
         let places = placements(axis, &baseline, &recorded, safe);
-        let (results, mut worst) = (RefCell::new(Vec::new()), None);
+        let (error, mut worst) = (OnceCell::new(), None);
         for faults in study.options.places.of(places).take_while(|_| !study.stop.is_raised()) {
             self.row.placements += 1;
             let outage = Outage { axis, faults };
             let is_survived = |length| {
-                let result = outage.is_survived(&target, length);
-                results.borrow_mut().push(result.clone());
-                result.unwrap_or(true)
+                outage.is_survived(&target, length).unwrap_or_else(|panic| {
+                    error.get_or_init(|| panic);
+                    true
+                })
             };
             if safe > 0 && !is_survived(safe) {
                 safe = bisect(0, safe, Span::from_millis(1).0, &is_survived);
                 worst = Some(outage);
             }
         }
-        self.runs += results.into_inner().into_iter().collect::<Result<Vec<bool>, String>>()?.len() as u64;
+        if let Some(panic) = error.into_inner() {
+            return Err(panic);
+        }
         self.worst.extend(worst);
         Ok(safe)
     }

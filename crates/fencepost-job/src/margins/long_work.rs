@@ -4,7 +4,7 @@ use super::study::Study;
 use super::takeover::failing_run_of;
 use crate::changes::candidates::{CandidateSearch, ChangeKind};
 use crate::changes::{SuggestedChange, is_server_option, options, with_changes};
-use crate::missing::{is_renewed, lease_of, span_of, stops_at_deadline};
+use crate::missing::{is_renewed, lease_of, stops_at_deadline};
 use crate::scenarios::baseline::BaselineFigures;
 use fencepost_explore::margin::{Axis, FailingRun};
 use fencepost_model::{Gate, SettingKind, SettingValue, Span};
@@ -56,20 +56,10 @@ pub(crate) fn long_work(study: &Study<'_>) -> Result<Option<LongWork>, String> {
     Ok(Some(LongWork { hold, lease, stops, harm, is_harmless, cures: cures(study, hold, lease) }))
 }
 
-/// The time after which some cloud load balancers close an idle connection by default.
-const SHORTEST_IDLE_LIMIT: Span = Span::from_secs(240);
-
-/// Whether the lock lives on a connection that may stay idle for so long that something on the way closes it.
-pub fn may_idle_out(advice: &Advice) -> bool {
-    let variant = &advice.variant;
-    let hold = advice.environment.holds.as_ref().map_or(Span::LONGEST, |holds| holds.sample.max);
-    span_of(variant, "idle-timeout").is_some() && !is_renewed(variant) && hold >= SHORTEST_IDLE_LIMIT
-}
-
 /// Whether the longest work in the file outlives a lease that nothing renews.
 pub(crate) fn outlives_lease(advice: &Advice) -> bool {
     let times = advice.environment.holds.as_ref().zip(lease_of(&advice.variant));
-    !is_renewed(&advice.variant) && times.is_some_and(|(holds, lease)| holds.sample.max >= lease)
+    !is_renewed(&advice.variant) && times.is_some_and(|(holds, lease)| holds.max >= lease)
 }
 
 /// Suggests option changes that turn on renewal, then the smallest change that makes the lease long enough.

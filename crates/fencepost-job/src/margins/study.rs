@@ -18,11 +18,10 @@ use fencepost_model::{
 use fencepost_scenario::{Advice, LeastTolerance, Scenario, Variant, Vocabulary, parse};
 use fencepost_sim::Runtime;
 use fencepost_sweep::{Catalogue, Refused, StopFlag, threads};
-use std::collections::BTreeSet;
 use std::num::NonZero;
 
 #[derive(Clone, Copy, Debug)]
-pub struct AdviseOptions {
+pub struct HeadroomOptions {
     pub runtime: Runtime,
     /// The number of threads; `None` for one per CPU.
     pub jobs: Option<NonZero<usize>>,
@@ -34,55 +33,16 @@ pub(crate) struct Study<'a> {
     pub catalogue: &'a Catalogue,
     pub vocabulary: Vocabulary,
     pub advice: Advice,
-    pub options: AdviseOptions,
+    pub options: HeadroomOptions,
     pub stop: &'a StopFlag,
     pub calm: BaselineFigures,
     pub scenario: Scenario,
     /// The fault-free scenario with the lock's replicated log reduced to one server; `None` if it has no such
     /// log. This saves most messages, and makes no difference to clients unless servers fail.
     alone: Option<Scenario>,
-    /// Whether to judge failovers even if the advice file does not say how the store is deployed.
-    pub is_deployed: bool,
     /// The failover tolerance according to the lock's formula. Set only if replicas are too costly to
     /// simulate.
     failover: Option<Tolerance>,
-}
-
-/// The effect of a hazard on a lock.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct HazardOutcome {
-    /// The number of points at which the hazard was injected; 0 if it cannot affect the lock.
-    pub placements: usize,
-    /// The properties that broke at any injection point.
-    pub broken: BTreeSet<&'static str>,
-    /// Why the lock may not tolerate the hazard, even if nothing broke.
-    pub doubt: Option<ToleranceDoubt>,
-    /// The number of runs in which something broke.
-    pub failing_runs: usize,
-}
-
-impl HazardOutcome {
-    /// Summarises the runs in which the holder was killed. A lock that never became free counts as a
-    /// violation of `progress`.
-    pub(crate) fn of_death(killed: &TakeOver) -> HazardOutcome {
-        let mut broken: BTreeSet<&str> = killed.harm.keys().copied().collect();
-        broken.extend(killed.longest.is_none().then_some(property_name::PROGRESS));
-        HazardOutcome {
-            placements: killed.placements,
-            broken,
-            doubt: None,
-            failing_runs: killed.failing_runs,
-        }
-    }
-}
-
-/// Why a lock may not tolerate a hazard, although no simulated run showed a violation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ToleranceDoubt {
-    /// The result depends on a figure that the advice file leaves out.
-    NotKnown(MissingFigure),
-    /// The amount exceeds what the lock's formula promises to tolerate.
-    NotPromised,
 }
 
 /// The sizes of a hazard that the search is asked about.
@@ -110,7 +70,7 @@ impl<'a> Study<'a> {
     pub fn begin(
         catalogue: &'a Catalogue,
         advice: &Advice,
-        options: AdviseOptions,
+        options: HeadroomOptions,
         stop: &'a StopFlag,
     ) -> Result<Study<'a>, Refused> {
         let (calm, mut advice) = (BaselineFigures::of(advice), with_rare_heartbeats(advice.clone()));
@@ -131,7 +91,7 @@ impl<'a> Study<'a> {
         catalogue: &'a Catalogue,
         advice: &Advice,
         calm: BaselineFigures,
-        options: AdviseOptions,
+        options: HeadroomOptions,
         stop: &'a StopFlag,
     ) -> Result<Study<'a>, Refused> {
         let advice = advice.clone();
@@ -140,19 +100,7 @@ impl<'a> Study<'a> {
             |advice: &Advice| parse("advice", "advice.toml", &calm.text(advice, &vocabulary), &vocabulary);
         let scenario = written(&advice)?;
         let alone = on_one_member(&advice).map(|advice| written(&advice)).transpose()?;
-        let (is_deployed, failover) = (false, None);
-        Ok(Study {
-            catalogue,
-            vocabulary,
-            advice,
-            options,
-            stop,
-            calm,
-            scenario,
-            alone,
-            is_deployed,
-            failover,
-        })
+        Ok(Study { catalogue, vocabulary, advice, options, stop, calm, scenario, alone, failover: None })
     }
 
     pub fn variant(&self) -> &Variant {
@@ -202,8 +150,8 @@ impl<'a> Study<'a> {
         Some(tolerance)
     }
 
-    /// The result for one hazard, and the number of runs that it took.
-    pub fn row(&self, hazard: Hazard, long_work: Option<&LongWork>) -> Result<(HazardResult, u64), String> {
+    /// Measures the tolerance for one hazard, and holds it against the formula.
+    pub fn row(&self, hazard: Hazard, long_work: Option<&LongWork>) -> Result<HazardResult, String> {
         let user_amount = user_amount(hazard, &self.advice.environment, self.variant());
         let axis = axes(hazard, self.variant()).first().copied();
         let mut row = HazardResult {
@@ -214,7 +162,7 @@ impl<'a> Study<'a> {
         let limit = row.formula.as_ref().map(|it| it.limit);
         if let Some(missing) = self.missing(hazard, limit) {
             row.headroom = Headroom::NotKnown(missing);
-            return Ok((row, 0));
+            return Ok(row);
         }
         let is_broken = long_work.is_some_and(LongWork::does_harm);
         // Detect a lock that gives no mutual exclusion at all: it tolerates no pause, and has no tolerance
@@ -225,18 +173,19 @@ impl<'a> Study<'a> {
         };
         if (hazard != Hazard::Death && is_broken) || (hazard == Hazard::Death && excludes_nobody()) {
             row.headroom = Headroom::BrokenAnyway;
-            return Ok((row, 0));
+            return Ok(row);
         }
         if hazard == Hazard::Failover && self.failover.is_some() {
             row.formula = self.failover.clone();
             (row.measured, row.headroom) = (MeasuredTolerance::Nothing, Headroom::None);
-            return Ok((row, 0));
+            return Ok(row);
         }
         let harm = if is_broken { &[][..] } else { harmful_properties(self.variant().gate) };
-        let (runs, is_partial) = match hazard {
-            Hazard::Death => (self.kill(&mut row, harm)?, false),
-            _ => self.measure(&mut row, harm)?,
-        };
+        let mut is_partial = false;
+        match hazard {
+            Hazard::Death => self.kill(&mut row, harm)?,
+            _ => is_partial = self.measure(&mut row, harm)?,
+        }
         row.agreement = agreement(hazard, limit, row.measured, self.slack(&row));
         let has_no_slack = || self.formula(Hazard::Pause).is_some_and(|it| it.limit <= NO_TIME);
         if row.measured == MeasuredTolerance::Nothing
@@ -251,7 +200,6 @@ impl<'a> Study<'a> {
             // injection points.
             row.agreement = Agreement::Agree;
         }
-        row.searched = row.measured;
         row.measured = capped_at_formula(limit, row.measured);
         if let (Hazard::Death, Agreement::Agree | Agreement::TooWeak, Some(ToleratedAmount::UpTo(wait))) =
             (hazard, row.agreement, limit)
@@ -264,12 +212,12 @@ impl<'a> Study<'a> {
         if hazard == Hazard::Death && row.failing_run.is_some() {
             row.headroom = Headroom::None;
         }
-        Ok((row, runs))
+        Ok(row)
     }
 
-    /// Searches for the tolerance. Returns the number of runs, and whether injection points were skipped.
-    fn measure(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<(u64, bool), String> {
-        let (mut runs, mut is_partial, harm) = (0, false, blamed(row.hazard, self.variant(), harm));
+    /// Searches for the tolerance. Returns whether injection points were skipped.
+    fn measure(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<bool, String> {
+        let (mut is_partial, harm) = (false, blamed(row.hazard, self.variant(), harm));
         let is_harm = |property: &str| harm.contains(&property);
         for axis in axes(row.hazard, self.variant()) {
             let SizeRange { tried, resolution, marks } = self.range(row, *axis);
@@ -305,7 +253,6 @@ impl<'a> Study<'a> {
                     breaks: limit.breaks.unwrap_or(0).max(1),
                 },
             };
-            runs += search.runs();
             is_partial |= search.is_partial();
             row.placements += search.placements();
             if row.measured == MeasuredTolerance::NotTried || measured.safe() < row.measured.safe() {
@@ -316,7 +263,7 @@ impl<'a> Study<'a> {
                 row.failing_run = limit.filter(|_| search.placements() > 0).and_then(first);
             }
         }
-        Ok((runs, is_partial))
+        Ok(is_partial)
     }
 
     fn range(&self, row: &HazardResult, axis: Axis) -> SizeRange {
@@ -341,7 +288,7 @@ impl<'a> Study<'a> {
     /// Prepares a search that injects one kind of fault while competing clients retry their acquires very
     /// often.
     fn search(&self, axis: Axis) -> Result<Search<'_>, String> {
-        let AdviseOptions { jobs, places, .. } = self.options;
+        let HeadroomOptions { jobs, places, .. } = self.options;
         Ok(Search::along(&self.contended_target(axis)?, axis, threads(jobs), self.stop).sampling(places))
     }
 
@@ -359,41 +306,6 @@ impl<'a> Study<'a> {
         axes(hazard, self.variant()).iter().map(along).collect()
     }
 
-    /// Finds the properties that a hazard of size up to `user_amount` violates. For the holder's death, use
-    /// [`Study::killed`].
-    pub fn outcome(
-        &self,
-        hazard: Hazard,
-        user_amount: u64,
-        properties: &'static [&'static str],
-    ) -> Result<HazardOutcome, String> {
-        let limit = self.formula(hazard).map(|it| it.limit);
-        let is_skipped = hazard == Hazard::Failover && self.failover.is_some();
-        let doubt = self.missing(hazard, limit).map(ToleranceDoubt::NotKnown);
-        let doubt = doubt.or(is_skipped.then_some(ToleranceDoubt::NotPromised));
-        if doubt.is_some() {
-            return Ok(HazardOutcome { doubt, ..HazardOutcome::default() });
-        }
-        let (mut outcome, blamed) = (HazardOutcome::default(), blamed(hazard, self.variant(), properties));
-        for axis in axes(hazard, self.variant()) {
-            let mut search = self.search(*axis)?;
-            let failures = search.failures(Sizes::up_to(user_amount))?;
-            let is_blamed = |property: &&str| blamed.contains(property);
-            outcome.failing_runs += failures.iter().filter(|run| run.keys().any(is_blamed)).count();
-            outcome.placements += search.placements();
-            outcome.broken.extend(failures.into_iter().flat_map(|run| run.into_keys()).filter(is_blamed));
-        }
-        let is_promised = match limit {
-            Some(ToleratedAmount::Nothing) => false,
-            Some(ToleratedAmount::UpTo(limit)) => user_amount <= amount(limit),
-            Some(ToleratedAmount::Everything) | None => true,
-        };
-        if !is_promised && outcome.placements > 0 {
-            outcome.doubt = Some(ToleranceDoubt::NotPromised);
-        }
-        Ok(outcome)
-    }
-
     /// The amount of a hazard to try on this lock: the figure in the advice file, or else `otherwise`. A
     /// duration of zero is replaced by the length of the lease.
     pub fn amount(&self, hazard: Hazard, otherwise: u64) -> u64 {
@@ -409,8 +321,7 @@ impl<'a> Study<'a> {
         // Do not ask how the store is deployed if every server restart does harm anyway.
         let is_fragile = self.variant().settings.get("replication").is_some()
             && limit.is_some_and(|limit| limit <= NO_TIME);
-        let is_known =
-            hazard == Hazard::Failover && (self.is_deployed || is_fragile || self.failover.is_some());
+        let is_known = hazard == Hazard::Failover && (is_fragile || self.failover.is_some());
         // Do not ask for the hold time if the resource's check makes the lock safe even when a lease expires
         // mid-work.
         let is_gated = self.variant().gate != Gate::None && limit == Some(ToleratedAmount::Everything);
@@ -419,7 +330,7 @@ impl<'a> Study<'a> {
     }
 
     /// Kills the first holder at each injection point in turn, and checks the properties in `harm`.
-    pub fn killed(&self, harm: &'static [&'static str]) -> Result<TakeOver, String> {
+    fn killed(&self, harm: &'static [&'static str]) -> Result<TakeOver, String> {
         let target = self.target(false)?;
         let (mut settings, mut added_delay) = (target.variant.settings.clone(), Span::ZERO);
         let longest_interval =
@@ -440,7 +351,7 @@ impl<'a> Study<'a> {
             // owners a second attempt.
             target = target.with_workload(|workload| workload.per_owner = Some(2));
         }
-        let AdviseOptions { jobs, places, .. } = self.options;
+        let HeadroomOptions { jobs, places, .. } = self.options;
         let mut found = take_over(&target, harm, places, threads(jobs), self.stop)?;
         // Polling was slowed down to save messages. Subtract that delay from the measured wait, but never go
         // below the lease.
@@ -450,14 +361,14 @@ impl<'a> Study<'a> {
         Ok(found)
     }
 
-    fn kill(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<u64, String> {
-        let TakeOver { placements, longest, failing_run, harm, .. } = self.killed(harm)?;
+    fn kill(&self, row: &mut HazardResult, harm: &'static [&'static str]) -> Result<(), String> {
+        let TakeOver { placements, longest, failing_run, harm } = self.killed(harm)?;
         row.placements = placements;
         row.failing_run =
             harm.into_iter().next().or(failing_run.map(|failing_run| (property_name::PROGRESS, failing_run)));
         row.measured =
             longest.map_or(MeasuredTolerance::Never, |longest| MeasuredTolerance::Within(longest.0));
-        Ok(placements as u64)
+        Ok(())
     }
 
     /// The interval at which competing clients ask for the lock during the search.

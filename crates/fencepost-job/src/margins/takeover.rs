@@ -23,8 +23,6 @@ pub struct TakeOver {
     pub failing_run: Option<FailingRun>,
     /// The properties that broke, each with the first run that shows it.
     pub harm: BTreeMap<&'static str, FailingRun>,
-    /// The number of runs that did harm or never freed the lock.
-    pub failing_runs: usize,
 }
 
 /// Kills the first holder at each point of the fault-free run in turn. Measures how long the others wait, and
@@ -53,13 +51,7 @@ pub(crate) fn take_over(
 
 impl TakeOver {
     fn none() -> TakeOver {
-        TakeOver {
-            placements: 0,
-            longest: Some(Span::ZERO),
-            failing_run: None,
-            harm: BTreeMap::new(),
-            failing_runs: 0,
-        }
+        TakeOver { placements: 0, longest: Some(Span::ZERO), failing_run: None, harm: BTreeMap::new() }
     }
 
     /// Adds the result of one run in which `client` was killed. Violations of the properties in `harm` are
@@ -74,8 +66,6 @@ impl TakeOver {
             }
         }
         let waited = waited(run, client);
-        let did_harm = harm.iter().any(|property| failing_run_of(run, plan, property).is_some());
-        self.failing_runs += usize::from(did_harm || matches!(waited, Waited::Forever));
         match waited {
             Waited::NotLeftBehind => {}
             Waited::For(span) => self.longest = self.longest.map(|longest| longest.max(span)),
@@ -90,7 +80,6 @@ impl TakeOver {
     /// Combines two sets of results: keeps the longer wait, and the earlier failing run for each property.
     fn merge(mut self, later: TakeOver) -> TakeOver {
         self.placements += later.placements;
-        self.failing_runs += later.failing_runs;
         self.longest = self.longest.zip(later.longest).map(|(one, other)| one.max(other));
         self.failing_run = self.failing_run.or(later.failing_run);
         for (property, failing_run) in later.harm {

@@ -1,7 +1,7 @@
 //! Finds the change of options that meets a floor, or restores the wanted headroom.
 
 use crate::changes::candidates::{Candidate, CandidateSearch, ChangeKind};
-use crate::changes::{Remedy, SuggestedChange, is_server_option, with_changes};
+use crate::changes::{Remedy, SuggestedChange, with_changes};
 use crate::margins::hazard::user_amount;
 use crate::margins::hazard_result::{HazardResult, meets_floor};
 use crate::margins::headroom::{Headroom, MeasuredTolerance};
@@ -229,39 +229,20 @@ impl Goal<'_> {
         };
         let Study { catalogue, options, stop, .. } = *self.study;
         let Ok(study) = Study::begin(catalogue, &changed, options, stop) else { return Ok(None) };
-        let (mut score, mut weakens) = (self.score(&changed, hazard), self.weakened(&changed));
-        let kept = || keeps_lock::measure(&study).map_err(ReplayError::Internal);
         let floor = self.failed_floor().or((hazard == Hazard::Death).then_some(LeastTolerance::Hold));
         let confirmed = if let Some(outages) = &mut self.outages {
-            let Some(kept) = kept()? else { return Ok(None) };
+            let kept = keeps_lock::measure(&study).map_err(ReplayError::Internal)?;
+            let Some(kept) = kept else { return Ok(None) };
             outages.extend(kept.worst);
             let is_unlimited = kept.row.headroom == Headroom::Unlimited;
-            score = if is_unlimited { u64::MAX } else { kept.row.measured.safe() };
-            score >= need
+            is_unlimited || kept.row.measured.safe() >= need
         } else if let Some(least) = floor {
             let long_work = long_work(&study).map_err(ReplayError::Internal)?;
-            meets_floor(&study.row(hazard, long_work.as_ref()).map_err(ReplayError::Internal)?.0, least)
+            meets_floor(&study.row(hazard, long_work.as_ref()).map_err(ReplayError::Internal)?, least)
         } else {
             let amount = if (2..u64::MAX).contains(&need) { need } else { study.amount(hazard, 0) };
             study.tolerates(hazard, amount).map_err(ReplayError::Internal)?.iter().all(|it| *it == Some(true))
         };
-        if let (Hazard::Death, Some(least)) = (hazard, self.advice.keeps_lock_floor)
-            && !weakens.contains(&Hazard::Unreachable)
-            && kept()?.is_some_and(|kept| !meets_floor(&kept.row, least))
-        {
-            weakens.push(Hazard::Unreachable);
-        }
-        let [before, after] =
-            [self.advice, &changed].map(|advice| u64::MAX - self.score(advice, Hazard::Death));
-        Ok(Some(Remedy {
-            is_of_server: changes.iter().any(|change| is_server_option(self.advice, &change.option)),
-            change: changes[0].clone(),
-            along_with: changes[1..].to_vec(),
-            tolerance: Some(if hazard == Hazard::Death { after } else { score }).filter(|it| *it < u64::MAX),
-            confirmed,
-            is_doubled: self.advice.headroom.is_none() && self.wanted() == Some(need),
-            weakens,
-            longer_takeover: (before < after && after < u64::MAX).then_some(after),
-        }))
+        Ok(Some(Remedy { changes, confirmed }))
     }
 }

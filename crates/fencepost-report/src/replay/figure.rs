@@ -13,7 +13,7 @@ use maud::{Markup, PreEscaped, html};
 pub(super) const FIRST_SCREEN: usize = 14;
 
 /// Draws the worst violation and what led to it.
-pub(crate) fn first_screen(replayed: &Replayed) -> Markup {
+pub(super) fn first_screen(replayed: &Replayed) -> Markup {
     first_screen_named(replayed, &PictureOptions::default().name)
 }
 

@@ -34,7 +34,6 @@ use fencepost_sweep::store::quoted;
 
 pub(crate) use fault_text::{described, size as fault_size, what as fault_in_words};
 pub use figure::failure_pictures;
-pub(crate) use figure::first_screen;
 pub use history_diagram::HistoryDiagram;
 pub use html::replay_html;
 pub use program_log::program_log;
@@ -118,7 +117,7 @@ fn diagram(replayed: &Replayed, options: &ReplayOptions) -> String {
     text
 }
 
-pub(crate) fn narrative_of(replayed: &Replayed) -> Vec<String> {
+fn narrative_of(replayed: &Replayed) -> Vec<String> {
     narrative::sentences(&recorded_run::RecordedRun::of(replayed))
 }
 

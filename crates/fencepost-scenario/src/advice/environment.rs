@@ -17,7 +17,8 @@ pub struct Environment {
     pub round_trip: Option<TimeSample>,
     pub clock: Option<ClockFigures>,
     pub failover: Option<FailoverFigures>,
-    pub holds: Option<HoldFigures>,
+    /// The time for which the lock is held.
+    pub holds: Option<TimeSample>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,13 +37,6 @@ pub struct FailoverFigures {
     pub promote: Option<Span>,
     /// The time by which a replica is behind its primary.
     pub lag: Option<Span>,
-    pub per_year: Option<u64>,
-}
-
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HoldFigures {
-    pub per_day: Option<u64>,
-    pub sample: TimeSample,
 }
 
 pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut Diagnostics) -> Environment {
@@ -52,6 +46,12 @@ pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut D
     let clock = subtable(section, "clock", "{ step = \"200ms\", drift = \"200ppm\" }", errors);
     let failover = subtable(section, "failover", "{ detect = \"5s\", promote = \"2s\" }", errors);
     let holds = subtable(section, "holds", TIMES, errors);
+    // These keys are notes for the reader, so they are only checked.
+    for (section, key) in [(&failover, "per-year"), (&holds, "per-day")] {
+        if let Some(section) = section {
+            section.count(key, errors);
+        }
+    }
     Environment {
         pause: pause.and_then(|section| pauses("pause", &section, logs, errors)),
         unreachable: unreachable.and_then(|section| sample("unreachable", &section, errors)),
@@ -64,12 +64,8 @@ pub(super) fn environment(section: &Section<'_>, logs: &Logs<'_>, errors: &mut D
             detect: section.span("detect", errors),
             promote: section.span("promote", errors),
             lag: section.span("lag", errors),
-            per_year: section.count("per-year", errors),
         }),
-        holds: holds.and_then(|section| {
-            let per_day = section.count("per-day", errors);
-            Some(HoldFigures { per_day, sample: sample("holds", &section, errors)? })
-        }),
+        holds: holds.and_then(|section| sample("holds", &section, errors)),
     }
 }
 

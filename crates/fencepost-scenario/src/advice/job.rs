@@ -1,12 +1,10 @@
 //! Reads a job file: an advice file that may have several locks, the numbers of `compare`, and floors for its margins.
 
 use super::sample::Logs;
-use super::{
-    Advice, Environment, HoldFigures, LeastTolerance, TimeSample, environment, floor, key_lines, replicas,
-};
+use super::{Advice, Environment, LeastTolerance, TimeSample, environment, floor, key_lines, replicas};
 use crate::section::{Section, in_file_order, table_of};
 use crate::{Diagnostics, Job, Mistake, Vocabulary, keys, toml_text, unused, variants, words};
-use fencepost_model::{Quantity, Span, UseCase};
+use fencepost_model::{Quantity, Span};
 use std::collections::BTreeMap;
 use toml::de::DeTable;
 
@@ -77,16 +75,14 @@ pub fn parse_job(
     let section = top.section("environment", errors);
     let mut environment = section.map(|it| environment::environment(&it, logs, errors)).unwrap_or_default();
     // Of two figures for one thing, the harsher one counts.
-    if let Some(work) =
-        numbers.work.filter(|work| environment.holds.as_ref().is_none_or(|it| it.sample.max < *work))
+    if let Some(work) = numbers.work.filter(|work| environment.holds.as_ref().is_none_or(|it| it.max < *work))
     {
-        let per_day = environment.holds.and_then(|it| it.per_day);
-        environment.holds = Some(HoldFigures { per_day, sample: TimeSample::up_to(work) });
+        environment.holds = Some(TimeSample::up_to(work));
     }
     let round_trip = numbers.latency.map(|latency| TimeSample::up_to(latency + latency));
     environment.round_trip = round_trip.into_iter().chain(environment.round_trip).max_by_key(|it| it.max);
     let job = Job {
-        work: environment.holds.as_ref().map(|it| it.sample.max),
+        work: environment.holds.as_ref().map(|it| it.max),
         latency: environment.round_trip.as_ref().map(|it| Span(it.max.0 / 2)),
         workload: workload(&top, vocabulary, errors),
         mistake: mistake(&top, errors),
@@ -164,7 +160,7 @@ fn lock(
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
 ) -> Option<JobLock> {
-    let variant = variants::advised(section, vocabulary, errors);
+    let variant = variants::of_job_file(section, vocabulary, errors);
     let floors = section.section("floor", errors);
     let keeps_lock_floor = floors.as_ref().and_then(|it| floor::keeps_lock(it, errors));
     let floor = floors.as_ref().map(|it| floor::floor(it, errors)).unwrap_or_default();
@@ -175,13 +171,7 @@ fn lock(
     let mut lines = shared.lines.clone();
     lines.extend(key_lines(&errors.text, "", section.table));
     let mut advice = Advice {
-        path: errors.path.clone(),
         title: shared.title.clone(),
-        use_case: if variant.is_semaphore() {
-            Some(UseCase::Pool)
-        } else {
-            shared.job.workload.and_then(UseCase::of)
-        },
         job: shared.job,
         variant,
         obeys_deadline: shared.job.obeys_deadline,

@@ -1,8 +1,7 @@
 //! Reads advice files. They describe one lock with its settings, measurements from the place where
 //! it runs, and the tolerances that it must keep.
 //!
-//! Values that the file leaves out are `None` here. The code that gives the advice chooses a
-//! replacement and shows it.
+//! Values that the file leaves out are `None` here. The search for headroom chooses a replacement.
 
 mod environment;
 mod floor;
@@ -10,26 +9,20 @@ mod job;
 mod replicas;
 mod sample;
 
-pub use environment::{ClockFigures, Environment, FailoverFigures, HoldFigures};
+pub use environment::{ClockFigures, Environment, FailoverFigures};
 pub use floor::{LeastTolerance, RequiredTolerance};
 pub use job::{JobFile, JobLock, MarginFloor, is_job_file, parse_job};
 pub use sample::{LogSource, TimeSample};
 
-use crate::preset::{bare_number, library_unit};
 use crate::{Diagnostics, Job, Variant, Vocabulary, words};
-use fencepost_model::{SettingValue, Settings, Span, UseCase};
+use fencepost_model::{SettingValue, Span};
 use std::collections::BTreeMap;
-use std::ops::Range;
-use toml::de::{DeTable, DeValue};
+use toml::de::DeTable;
 
 /// The content of an advice file. Read one with [`parse_advice`].
 #[derive(Clone)]
 pub struct Advice {
-    /// The file's name in error messages.
-    pub path: String,
     pub title: Option<String>,
-    /// The work that the lock protects. This affects only the wording of the advice, not its figures.
-    pub use_case: Option<UseCase>,
     /// The table `[job]`, with the workload and with the longest work and latency of `[environment]`.
     #[doc(hidden)]
     pub job: Job,
@@ -70,26 +63,9 @@ impl Advice {
         is_stated("replicas") || is_stated("replication")
     }
 
-    /// Says for each option that the file gives as a bare number in which unit it was read.
-    pub fn assumed_units(&self) -> Vec<String> {
-        let Some(chosen) = &self.variant.preset else { return Vec::new() };
-        let sentence = |(name, position): &(String, Range<usize>)| {
-            let spec = &chosen.preset.options.iter().find(|option| option.spec.name == name)?.spec;
-            let (unit, written) = (library_unit(spec)?, self.text.get(position.clone())?);
-            bare_number(DeValue::parse(written.split_once('=')?.1.trim()).ok()?.get_ref())?;
-            Some(format!("`{written}` is in {unit}, as in the library: {}", chosen.options.get(name)?))
-        };
-        chosen.written.iter().filter_map(sentence).collect()
-    }
-
     /// A copy of this advice file with another lock configuration.
     pub fn with_variant(&self, variant: Variant) -> Advice {
         Advice { variant, ..self.clone() }
-    }
-
-    /// A copy of this advice file with other settings for its lock.
-    pub fn with_settings(&self, settings: Settings) -> Advice {
-        self.with_variant(Variant { settings, ..self.variant.clone() })
     }
 }
 

@@ -2,27 +2,22 @@
 
 use crate::gc_log::{is_gc_log, line_with_bad_number};
 use crate::keys::{LONGEST, QUANTILES};
-use crate::quantiles::{Point, WHOLE, points};
+use crate::quantiles::{WHOLE, points};
 use crate::read;
 use crate::section::{Section, Value, Word};
 use crate::{Diagnostics, GcLog, PauseListError, PauseListOptions, parse_gc_log, parse_pause_list, words};
-use fencepost_model::{Distribution, Span};
+use fencepost_model::Span;
 
 /// Returns the content of a log, given its name in the advice file.
 pub(super) type Logs<'a> = dyn Fn(&str) -> Result<Vec<u8>, String> + 'a;
 
-/// Measured times and their distribution.
+/// Measured times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimeSample {
-    /// The distribution of the times, linear between the known quantiles.
-    pub distribution: Distribution,
     /// The known quantiles in ascending order, by their names in the file: `p50`, …, `max`. If the times come
     /// from a log, quantiles that need more pauses than it contains are left out.
     pub points: Vec<(&'static str, Span)>,
     pub max: Span,
-    /// The period over which the times were measured.
-    pub over: Option<Span>,
-    pub count: Option<u64>,
     /// The log that contained the times; `None` if the file gives quantiles.
     pub from: Option<LogSource>,
 }
@@ -33,40 +28,25 @@ pub struct LogSource {
     /// The log's file name as given in the advice file. Several files are separated by commas.
     pub file: String,
     pub unreadable_lines: usize,
-    /// The first few unreadable lines: their 1-based numbers, counted across all files, and their truncated
-    /// text.
-    pub examples: Vec<(usize, String)>,
-    /// The keys for lists, `unit` and `column`, if no file needed them.
-    pub unused_keys: Vec<&'static str>,
 }
 
 impl TimeSample {
     /// A sample of which only the largest value is known.
     pub(super) fn up_to(max: Span) -> TimeSample {
-        let distribution = Distribution::from_quantiles(&[(0, Span::ZERO), (crate::quantiles::WHOLE, max)])
-            .expect("the points ascend");
-        TimeSample { distribution, points: vec![("max", max)], max, over: None, count: None, from: None }
+        TimeSample { points: vec![("max", max)], max, from: None }
     }
 }
 
 pub(super) fn sample(name: &str, section: &Section<'_>, errors: &mut Diagnostics) -> Option<TimeSample> {
     let bounds = 0..=i64::try_from(LONGEST.0).unwrap_or(i64::MAX);
-    let over = section.span("over", errors);
-    let count = section.count("count", errors);
-    let points = points(name, section, &bounds, errors)?;
-    let given = points.iter().filter(|(key, ..)| section.get(key).is_some());
-    let given = given.map(|(key, _, value)| (*key, Span(value.unsigned_abs()))).collect();
-    Some(TimeSample { over, count, ..of_points(&points, given) })
-}
-
-/// Builds a sample whose distribution passes through all of `points`. Reports list only the quantiles in
-/// `shown`.
-fn of_points(points: &[Point], shown: Vec<(&'static str, Span)>) -> TimeSample {
-    let points: Vec<(u32, Span)> =
-        points.iter().map(|(_, rank, value)| (*rank, Span(value.unsigned_abs()))).collect();
-    let distribution = Distribution::from_quantiles(&points)
-        .unwrap_or_else(|error| unreachable!("points that were checked: {error}"));
-    TimeSample { max: distribution.max(), distribution, points: shown, over: None, count: None, from: None }
+    // These keys are notes for the reader, so they are only checked.
+    section.span("over", errors);
+    section.count("count", errors);
+    let all = points(name, section, &bounds, errors)?;
+    let given = all.iter().filter(|(key, ..)| section.get(key).is_some());
+    let points = Vec::from_iter(given.map(|(key, _, value)| (*key, Span(value.unsigned_abs()))));
+    let max = points.iter().map(|(_, time)| *time).max()?;
+    Some(TimeSample { points, max, from: None })
 }
 
 /// Reads the table of pauses: quantiles, or the name of a log that contains the pauses.
@@ -100,10 +80,6 @@ pub(super) fn pauses(
         let message = format!("`over` is not needed: the log covers {covers} by its stamps");
         errors.add("exclusive-keys", section.key_span("over"), message, "beside `from`", "take it away");
     }
-    let needs = [("unit", sources.needs_unit), ("column", !sources.lists.is_empty())];
-    let unused_keys = needs.into_iter().filter(|(_, is_needed)| !is_needed).map(|(key, _)| key).collect();
-    // A list has only the times of pauses, so `over` may be longer than they cover.
-    let listed = sources.lists.iter().filter_map(|list| list.covered_time).max();
     for list in sources.lists {
         log.other_lines += list.other_lines;
         log.pauses.extend(list.pauses);
@@ -120,13 +96,8 @@ pub(super) fn pauses(
         errors.add("no-pauses", from.span(), message, label, help);
         return None;
     }
-    let from = LogSource {
-        file: names,
-        unreadable_lines: log.unreadable_lines,
-        examples: log.examples.clone(),
-        unused_keys,
-    };
-    Some(TimeSample { over: log.covered_time.or(over).or(listed), from: Some(from), ..of_log(&log) })
+    let from = LogSource { file: names, unreadable_lines: log.unreadable_lines };
+    Some(TimeSample { from: Some(from), ..of_log(&log) })
 }
 
 fn files<'a>(from: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
@@ -162,8 +133,6 @@ struct Sources {
     /// The parts of a log, joined, because an entry may continue in the next part.
     log: Vec<u8>,
     lists: Vec<GcLog>,
-    /// Whether a list cannot be read without `unit`.
-    needs_unit: bool,
 }
 
 fn read_all(
@@ -192,11 +161,7 @@ fn read_all(
             list = Err(PauseListError::of_bad_bytes(line));
         }
         match list {
-            Ok(Some(list)) => {
-                let without_unit = || parse_pause_list(&part, PauseListOptions { unit: None, ..options });
-                sources.needs_unit |= options.unit.is_some() && without_unit().is_err();
-                sources.lists.push(list);
-            }
+            Ok(Some(list)) => sources.lists.push(list),
             Ok(None) => {
                 let is_torn = sources.log.last().is_some_and(|last| *last != b'\n');
                 sources.log.extend(is_torn.then_some(b'\n'));
@@ -219,17 +184,11 @@ fn read_all(
 /// Computes the exact quantiles of the pauses in a log; each is one of the measured pauses. A
 /// quantile is left out if there are too few pauses to distinguish it from the largest.
 fn of_log(log: &GcLog) -> TimeSample {
-    let nanos = |span: Span| i64::try_from(span.0).unwrap_or(i64::MAX);
     let count = log.pauses.len() as u64;
-    let largest = log.pauses.last().copied().unwrap_or_default();
+    let max = log.pauses.last().copied().unwrap_or_default();
     let inner = QUANTILES.iter().filter_map(|(key, rank)| {
         let place = (count * u64::from(*rank)).div_ceil(u64::from(WHOLE));
-        (place < count).then(|| (key.name, *rank, nanos(log.pauses[(place as usize).max(1) - 1])))
+        (place < count).then(|| (key.name, log.pauses[(place as usize).max(1) - 1]))
     });
-    let smallest = log.pauses.first().copied().unwrap_or_default();
-    let mut points: Vec<Point> = vec![("min", 0, nanos(smallest))];
-    points.extend(inner);
-    points.push(("max", WHOLE, nanos(largest)));
-    let shown = points[1..].iter().map(|(key, _, value)| (*key, Span(value.unsigned_abs()))).collect();
-    TimeSample { count: Some(count), ..of_points(&points, shown) }
+    TimeSample { points: inner.chain([("max", max)]).collect(), max, from: None }
 }

@@ -18,7 +18,6 @@ mod stamp;
 mod unified;
 
 pub(crate) use lines::lines;
-pub(crate) use stamp::date_in;
 
 use crate::keys::DAY;
 use crate::words;

@@ -46,7 +46,7 @@ pub(super) fn uptime(line: &str, form: LogFormat) -> Option<u64> {
 }
 
 /// The first date in a line, in nanoseconds since the Unix epoch.
-pub(crate) fn date_in(line: &str) -> Option<u64> {
+pub(super) fn date_in(line: &str) -> Option<u64> {
     date(DATE.find(head(line))?.as_str())
 }
 

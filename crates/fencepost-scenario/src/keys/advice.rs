@@ -139,8 +139,10 @@ pub const ENVIRONMENT: TableSpec = TableSpec {
 const MIN: KeySpec = key("min", DistributionPoint, "0s", "the smallest value seen");
 const MAX: KeySpec = key("max", DistributionPoint, REQUIRED, "the largest value seen");
 const OBSERVATION_PERIOD: KeyType = Time { min: Span::from_secs(1), max: LONGEST };
-const OVER: KeySpec = key("over", OBSERVATION_PERIOD, ABSENT, "the period in which they were measured");
-const COUNT: KeySpec = key("count", Count { min: 1, max: 1_000_000_000_000 }, ABSENT, "number of values");
+const OVER: KeySpec =
+    key("over", OBSERVATION_PERIOD, ABSENT, "a note: the period in which they were measured");
+const COUNT: KeySpec =
+    key("count", Count { min: 1, max: 1_000_000_000_000 }, ABSENT, "a note: the number of values");
 
 pub const SAMPLE: TableSpec = TableSpec {
     name: "a sample",
@@ -183,7 +185,12 @@ pub const HOLDS: TableSpec = TableSpec {
     name: "holds = { … }",
     about: "How often the lock is taken in a day, and how long it is held.",
     keys: &[
-        key("per-day", Count { min: 1, max: 1_000_000_000 }, ABSENT, "how often the lock is taken in a day"),
+        key(
+            "per-day",
+            Count { min: 1, max: 1_000_000_000 },
+            ABSENT,
+            "a note: how often the lock is taken in a day",
+        ),
         MIN,
         P50,
         P75,
@@ -214,7 +221,12 @@ pub const FAILOVER: TableSpec = TableSpec {
         key("detect", ANY_TIME, ABSENT, "time until a dead primary is noticed"),
         key("promote", ANY_TIME, ABSENT, "time from then until a replica has taken over"),
         key("lag", ANY_TIME, ABSENT, "how far replicas lag behind the primary"),
-        key("per-year", Count { min: 0, max: 1_000_000 }, ABSENT, "number of failovers in a year"),
+        key(
+            "per-year",
+            Count { min: 0, max: 1_000_000 },
+            ABSENT,
+            "a note: the number of failovers in a year",
+        ),
     ],
 };
 

@@ -7,7 +7,6 @@ mod column;
 mod table;
 mod value;
 
-use crate::gc_log::date_in;
 use crate::keys::DAY;
 use crate::{GcLog, words};
 use fencepost_model::{Span, bad_bytes};
@@ -62,10 +61,7 @@ pub fn parse_pause_list(list: &[u8], options: PauseListOptions<'_>) -> Result<Op
         pauses.push(pause(row, row.cell(column), unit, mark)?);
     }
     pauses.sort();
-    let dates = || table.rows.iter().filter_map(|row| row.cells.iter().find_map(|cell| date_in(cell)));
-    let covered = dates().max().zip(dates().min()).map(|(last, first)| Span(last - first).min(Span::LONGEST));
     Ok(Some(GcLog {
-        covered_time: covered.filter(|time| *time > Span::ZERO),
         pause_lines: pauses.len(),
         other_lines: table.lines.saturating_sub(pauses.len()),
         pauses,

@@ -1,14 +1,13 @@
 //! Finds the job files of a repository.
 
 use fencepost_job::file::{is_job, keys, skimmed};
-use fencepost_scenario::keys::JOB_KEYS;
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::RUN_FILE;
 use std::path::Path;
 
 const OTHER_PEOPLES_FOLDERS: [&str; 5] = ["target", "build", "node_modules", "vendor", "venv"];
 
-/// The job files below the current folder. Those in stored runs are left out, and so are plain advice files.
+/// The job files and advice files below the current folder, except those in stored runs.
 pub(super) fn find() -> Vec<String> {
     let mut all = below("");
     all.sort();
@@ -25,17 +24,17 @@ fn below(prefix: &str) -> Vec<String> {
         let is_folder = entry.file_type().is_ok_and(|it| it.is_dir());
         if is_folder && is_own && !entry.path().join(RUN_FILE).exists() {
             all.extend(below(&format!("{prefix}{name}/")));
-        } else if name.ends_with(".toml") && is_job(&entry.path()) && is_for_compare(&entry.path()) {
+        } else if name.ends_with(".toml") && is_job(&entry.path()) && names_a_lock(&entry.path()) {
             all.push(format!("{prefix}{name}"));
         }
     }
     all
 }
 
-fn is_for_compare(path: &Path) -> bool {
+fn names_a_lock(path: &Path) -> bool {
     let all = keys::entries(&skimmed(path));
     let has = |key: &str| all.iter().any(|entry| entry.path.join(".") == key);
-    has("variant") || has("lock") && JOB_KEYS.into_iter().any(has)
+    has("variant") || has("lock")
 }
 
 /// Fails unless a workflow can read these names line by line, and print them in its log.

@@ -1,6 +1,5 @@
 //! The commands of the program, one file for each. The comments on commands and arguments are the text of `--help`.
 
-pub(crate) mod advise;
 #[cfg(feature = "full")]
 pub(crate) mod check;
 pub(crate) mod compare;
@@ -20,7 +19,6 @@ pub(crate) mod necessary;
 mod new;
 mod outcome;
 mod prune;
-pub(crate) mod remedies;
 pub(crate) mod replay;
 mod report;
 pub(crate) mod run;
@@ -61,12 +59,6 @@ pub(crate) enum Command {
     Explore(explore::ExploreArgs),
     /// Find how large a fault the lock tolerates
     Margin(margin::MarginArgs),
-    /// Check your lock's settings against your pauses and outages
-    #[command(hide = true)]
-    Advise(advise::AdviseArgs),
-    /// Compare changes that could make your lock safe
-    #[command(hide = true)]
-    Remedies(remedies::RemediesArgs),
     /// Find the limits of your lock and a fix, or guard them in CI
     Compare(compare::CompareArgs),
     /// Find which faults a failure needs
@@ -128,8 +120,6 @@ pub(crate) fn execute(catalogue: &Catalogue, command: &Command, supervision: &Su
         Command::Compare(args) => compare::compare(catalogue, args, supervision)?,
         Command::Explore(args) => explore::explore(catalogue, args, supervision)?,
         Command::Margin(args) => margin::margin(catalogue, args, supervision)?,
-        Command::Advise(args) => advise::advise(catalogue, args, supervision)?,
-        Command::Remedies(args) => remedies::remedies(catalogue, args, supervision)?,
         Command::Necessary(args) => necessary::necessary(catalogue, args, supervision)?,
         Command::Detection(args) => detection::detection(catalogue, args, supervision)?,
         Command::Replay(args) => replay::replay(catalogue, args, supervision)?,

@@ -15,7 +15,7 @@ pub(crate) struct SchemaArgs {
 pub(crate) enum SchemaOf {
     /// Scenario files
     Scenario,
-    /// Advice files, which `fencepost advise` reads
+    /// Advice files, which `fencepost compare` reads
     Advice,
     /// Files with options for `fencepost try`
     Try,

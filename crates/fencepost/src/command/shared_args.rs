@@ -1,7 +1,6 @@
 //! The arguments that several commands have in common.
 
 use clap::{Args, ValueEnum};
-use fencepost_job::advise::{AdviseOptions, PlaceSample};
 use fencepost_model::Span;
 use fencepost_scenario::Job;
 use fencepost_scenario::keys::JOB_TIMES;
@@ -75,11 +74,7 @@ pub(crate) enum RuntimeArg {
     Bare,
 }
 
-impl ExecutionArgs {
-    pub fn advise_options(&self) -> Result<AdviseOptions, Refused> {
-        Ok(AdviseOptions { runtime: runtime(self.runtime)?, jobs: self.jobs, places: PlaceSample::All })
-    }
-}
+impl ExecutionArgs {}
 
 impl Common {
     pub fn runtime(&self) -> Result<Runtime, Refused> {

@@ -2,7 +2,7 @@
 
 use crate::hazard_words::{hazard_amount, hazard_name, headroom_in_words};
 use crate::setting_changes::changes_in_words;
-use fencepost_job::advise::{Headroom, MissingFigure};
+use fencepost_job::headroom_search::{Headroom, MissingFigure};
 use fencepost_job::{FaultHeadroom, HazardFacts, JobAnswer, RowAnswer, Tolerated};
 
 pub(super) const HEADING: &str = "How much headroom is there over your measurements?";

@@ -26,23 +26,18 @@ fn a_file_that_says_everything() {
     let environment = advice.environment;
     let pause = environment.pause.expect("pauses");
     assert_eq!(pause.points, [("p50", millis(8)), ("p99", millis(210)), ("max", millis(4_100))]);
-    assert_eq!((pause.max, pause.over), (millis(4_100), Some(Span::from_secs(30 * 86_400))));
-    assert_eq!((pause.count, pause.from), (Some(12_000), None));
-    assert_eq!(
-        (pause.distribution.min(), pause.distribution.quantile(1 << 63), pause.distribution.max()),
-        (Span::ZERO, millis(8), millis(4_100))
-    );
+    assert_eq!((pause.max, pause.from), (millis(4_100), None));
     let round_trip = environment.round_trip.expect("round trips");
     assert_eq!(round_trip.points.len(), 9);
-    assert_eq!(round_trip.distribution.min(), Span::from_micros(200));
+    assert_eq!(round_trip.points[0], ("min", Span::from_micros(200)));
     assert_eq!(environment.unreachable.expect("cuts").max, Span::from_secs(12));
     let clock = environment.clock.expect("clocks");
     assert_eq!((clock.step, clock.drift_ppm), (Some(millis(200)), Some(200)));
     let failover = environment.failover.expect("failovers");
     assert_eq!((failover.detect, failover.promote), (Some(Span::from_secs(5)), Some(Span::from_secs(2))));
-    assert_eq!((failover.lag, failover.per_year), (Some(millis(100)), Some(4)));
+    assert_eq!(failover.lag, Some(millis(100)));
     let holds = environment.holds.expect("holds");
-    assert_eq!((holds.per_day, holds.sample.max), (Some(20_000), Span::from_secs(2)));
+    assert_eq!(holds.max, Span::from_secs(2));
 
     let floor: Vec<_> = advice.floor.iter().map(|floor| (floor.hazard, floor.least)).collect();
     let up_to = |quantity| LeastTolerance::UpTo(quantity);
@@ -74,10 +69,7 @@ fn each_figure_is_optional() {
     let (clock, failover) =
         (advice.environment.clock.expect("clocks"), advice.environment.failover.expect("failovers"));
     assert_eq!((clock.step, clock.drift_ppm), (None, Some(50)));
-    assert_eq!(
-        (failover.detect, failover.promote, failover.per_year),
-        (Some(Span::from_secs(5)), None, None)
-    );
+    assert_eq!((failover.detect, failover.promote, failover.lag), (Some(Span::from_secs(5)), None, None));
 }
 
 #[test]
@@ -85,7 +77,6 @@ fn only_the_largest_may_be_known() {
     let advice = advice("lock = \"redis\"\n[environment.pause]\nmax = \"4s\"\nover = \"2weeks\"\n");
     let pause = advice.environment.pause.expect("pauses");
     assert_eq!(pause.points, [("max", Span::from_secs(4))]);
-    assert_eq!((pause.distribution.min(), pause.distribution.max()), (Span::ZERO, Span::from_secs(4)));
 }
 
 #[test]
@@ -105,11 +96,7 @@ fn pauses_may_come_from_a_log() {
     let advice = advice("lock = \"redis\"\n[environment]\npause = { from = \"gc.log\" }\n");
     let pause = advice.environment.pause.expect("pauses");
     assert_eq!(pause.points, [("p50", Span(5_123_000)), ("max", Span(7_500_000))]);
-    assert_eq!(
-        (pause.distribution.min(), pause.distribution.max(), pause.max),
-        (Span(5_123_000), Span(7_500_000), Span(7_500_000))
-    );
-    assert_eq!((pause.over, pause.count), (Some(Span::from_secs(9)), Some(2)));
+    assert_eq!(pause.max, Span(7_500_000));
     let from = pause.from.expect("a log");
     assert_eq!((from.file.as_str(), from.unreadable_lines), ("gc.log", 0));
 }
@@ -131,7 +118,6 @@ fn a_lock_may_be_a_library_with_its_options() {
 fn a_log_may_have_several_parts() {
     let advice = advice("lock = \"redis\"\n[environment]\npause = { from = [\"gc.log.0\", \"gc.log\"] }\n");
     let pause = advice.environment.pause.expect("pauses");
-    assert_eq!((pause.count, pause.over), (Some(3), Some(Span::from_millis(9_050))));
     assert_eq!(pause.points, [("p50", Span(5_123_000)), ("max", Span(7_500_000))]);
     let from = pause.from.expect("a log");
     assert_eq!((from.file.as_str(), from.unreadable_lines), ("gc.log.0, gc.log", 0));
@@ -142,15 +128,12 @@ fn pauses_may_come_from_lists() {
     let file = |keys: &str| format!("lock = 'redis'\n[environment]\npause = {{ {keys} }}\n");
     let read = |keys| {
         let pause = advice(&file(keys)).environment.pause.expect("pauses");
-        (pause.count.expect("a count"), pause.max.as_millis(), pause.over.map(Span::as_millis))
+        (pause.points.len(), pause.max.as_millis())
     };
-    assert_eq!(read("from = 'pauses.txt'"), (2, 1_500, None));
-    assert_eq!(read("from = ['pauses.txt', 'gc.log']"), (4, 1_500, Some(9_000)));
-    assert_eq!(read("from = 'pauses.csv', column = 'full', unit = 'ms'"), (2, 12_346, Some(600_000)));
-    assert_eq!(
-        read("from = 'pauses.csv', column = 'young', unit = 's', over = '1h'"),
-        (2, 7_000, Some(3_600_000))
-    );
+    assert_eq!(read("from = 'pauses.txt'"), (2, 1_500));
+    assert_eq!(read("from = ['pauses.txt', 'gc.log']"), (3, 1_500), "four pauses have a p75");
+    assert_eq!(read("from = 'pauses.csv', column = 'full', unit = 'ms'"), (2, 12_346));
+    assert_eq!(read("from = 'pauses.csv', column = 'young', unit = 's', over = '1h'"), (2, 7_000));
     for (keys, cause) in [
         ("from = 'pauses.csv'", "line 1 of `pauses.csv`: it is not clear which column"),
         ("from = 'pauses.csv', column = 'full'", "line 2 of `pauses.csv`: `0` has no unit"),
@@ -165,16 +148,12 @@ fn pauses_may_come_from_lists() {
 #[test]
 fn a_bare_number_has_the_unit_of_its_library() {
     let file = |value: &str| format!("lock = {{ preset = 'library', expireAfter = {value} }}\n");
-    for (value, millis) in [("30000", 30_000), ("1_500", 1_500), ("2500.0", 2_500), ("'30000'", 30_000)] {
+    for (value, millis) in
+        [("30000", 30_000), ("1_500", 1_500), ("2500.0", 2_500), ("'30000'", 30_000), ("'PT30S'", 30_000)]
+    {
         let advice = advice(&file(value));
         assert_eq!(advice.variant.settings.span("ttl"), Span::from_millis(millis));
-        let read = format!(
-            "`expireAfter = {value}` is in milliseconds, as in the library: {}",
-            Span::from_millis(millis)
-        );
-        assert_eq!(advice.assumed_units(), [read]);
     }
-    assert_eq!(advice(&file("'PT30S'")).assumed_units(), [""; 0]);
     for (value, cause) in [
         ("-1", "negative"),
         ("99999999999", "too long"),

@@ -5,7 +5,7 @@ use fencepost_job::JobAnswer;
 use fencepost_job::file::{LoadedJob, read_text};
 use fencepost_job::guard::writing::Accept;
 use fencepost_job::guard::{Baseline, Guard};
-use fencepost_report::advice::shortfall_in_words;
+use fencepost_report::floor_failure;
 use fencepost_sweep::store::find;
 use fencepost_sweep::{Catalogue, Refused};
 use std::path::Path;
@@ -35,7 +35,7 @@ impl GuardArgs {
             text,
             baseline: self.against.as_deref().map(baseline).transpose()?,
             accept: self.accept_weaker.then_some(Accept::Weaker).or(self.accept.then_some(Accept::Stronger)),
-            describe: |advice, loss| shortfall_in_words(advice, None, loss),
+            describe: floor_failure::in_words,
         })
     }
 }

@@ -13,17 +13,17 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use fencepost_explore::grid::{GridSearchOptions, search_rows};
-use fencepost_job::file::{FILE, LoadedJob};
-use fencepost_job::{Request, Wanted, Workbench, answer};
+use fencepost_job::file::FILE;
+use fencepost_job::{Request, Workbench, answer};
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::{
-    DataSheets, LoadedRun, Verdict, after_table, answer_line, job_summary, short_answer, story_command,
+    DataSheets, LoadedRun, after_table, answer_line, job_summary, short_answer, story_command,
 };
 use fencepost_report::{grid, stored};
 use fencepost_sweep::store::{Head, MeasurementScope, StoredRequest, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Exit, Refused, ReplayError, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Seeds, Selection,
-    StopFlag, SweepOptions, find_fatal_run,
+    Catalogue, Exit, Refused, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Seeds, Selection, SweepOptions,
+    find_fatal_run,
 };
 use std::sync::Mutex;
 
@@ -78,32 +78,6 @@ pub(super) fn compare(
     let exit = FinishedJob { args, request, storage, loaded }.report(catalogue, results, &reports)?;
     print_stderr(&format!("{:.1} s\n", stopwatch.elapsed().as_secs_f64()));
     Ok(exit)
-}
-
-/// The recommendation of `compare` for a file, as if that had no floors. `None` if `compare` cannot give one, or was stopped.
-pub(crate) fn recommendation(
-    catalogue: &Catalogue,
-    file: &LoadedJob,
-    execution: &ExecutionArgs,
-    supervision: &Supervision,
-    stop: &StopFlag,
-) -> Result<Option<Verdict>, ReplayError> {
-    let Some(request) = Request::for_recommendation(catalogue, file) else { return Ok(None) };
-    if let Some(why) = request.slow_locks().first() {
-        print_stderr(&format!("note: run `fencepost compare` for a recommendation; {why}\n"));
-        return Ok(None);
-    }
-    let folder = Folder::temporary(&supervision.began());
-    let Ok(selection) = request.selection(catalogue, &folder.path().join(SCENARIO_FOLDER)) else {
-        return Ok(None);
-    };
-    let options = sweep_options(execution, None)?;
-    let storage = open(catalogue, &folder, &selection, options, supervision)?;
-    let bench =
-        Workbench { catalogue, selection: &selection, options, monitor: None, stop, store: &storage.store };
-    let answer = answer(&request, Wanted::Recommendation, bench, &|_| {})?;
-    let grid = LoadedRun::of(&StoredSweep::open(&storage.store.dir)?)?.grid;
-    Ok(grid.main_table().filter(|_| !stop.is_raised()).map(|table| Verdict::of(table, &answer)))
 }
 
 fn sweep_options(execution: &ExecutionArgs, seeds: Option<Seeds>) -> Result<SweepOptions, Refused> {

@@ -7,8 +7,6 @@ mod job;
 mod live;
 mod own_values;
 
-pub(super) use job::recommendation;
-
 use super::outcome::file_in_repository;
 use super::run::args::RunFormat;
 use super::shared_args::{ExecutionArgs, JobArgs, time_of_job};

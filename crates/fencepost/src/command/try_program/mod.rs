@@ -1,6 +1,5 @@
 //! `fencepost try`: tests a user's own program, in any language, under other orders and under faults.
 
-mod advised;
 mod args;
 mod consent;
 mod example;
@@ -9,6 +8,7 @@ mod metrics;
 mod options;
 mod outcome;
 pub(super) mod part;
+mod preset_limit;
 mod printing;
 mod request;
 mod secrets;
@@ -105,7 +105,7 @@ fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit,
     let args = &test.args;
     check_writable(&[args.html.as_deref(), args.junit.as_deref(), args.log.as_deref()])?;
     args.monitoring.check()?;
-    args.options.preset.as_deref().map(advised::check_name).transpose()?;
+    args.options.preset.as_deref().map(preset_limit::check_name).transpose()?;
     if let Some(source) = &test.session {
         return session::search(test, source, stop);
     }

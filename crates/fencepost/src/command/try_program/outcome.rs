@@ -1,8 +1,8 @@
 //! The search that judges a program by its outcome.
 
-use super::advised::{self, SeenLock};
 use super::args::TryFormat;
 use super::consent::Halt;
+use super::preset_limit::{self, SeenLock};
 use super::test_setup::shell;
 use super::{TestSetup, example, metrics, request};
 use crate::output::{print, print_stderr};
@@ -72,7 +72,7 @@ pub(super) fn search(
     if let Some((safe, harmful)) = summary.margin {
         let preset = test.args.options.preset.as_deref();
         let limit = SeenLock::in_references(&findings.references)
-            .and_then(|it| advised::limit(catalogue, it, preset));
+            .and_then(|it| preset_limit::limit(catalogue, it, preset));
         program.advised = limit.map(|limit| limit.compared(safe, harmful));
     }
     if test.args.format != TryFormat::Json {

@@ -1,7 +1,7 @@
 //! `fencepost new workflow job`: writes a workflow that guards the job files of a repository.
 
-use super::super::CreatedFiles;
 use super::super::github_runner::install_step;
+use super::super::{CreatedFiles, advice};
 use super::BASELINE;
 use crate::command::job_files::{check_names, find};
 use fencepost_sweep::Refused;
@@ -19,9 +19,30 @@ pub(super) fn write(
         let help = "`fencepost compare LOCK --out job` writes one; copy `job/lock.toml` to this folder";
         return Err(Refused::bad("there is no job file here", help));
     };
-    check_names(&files)?;
+    write_workflow(path, binary, &files, created)?;
+    Ok(format!("fencepost compare {}", quoted(first)))
+}
+
+/// Like [`write()`], with an advice file to start from.
+pub(super) fn write_with_template(
+    path: &Path,
+    binary: Option<&str>,
+    created: &mut CreatedFiles,
+) -> Result<String, Refused> {
+    write_workflow(path, binary, &find(), created)?;
+    let file = advice::FILE;
+    created.write_if_missing(Path::new(file), advice::TEMPLATE)?;
+    Ok(format!("put your own settings and figures into {file}, then:\n       fencepost compare {file}"))
+}
+
+fn write_workflow(
+    path: &Path,
+    binary: Option<&str>,
+    files: &[String],
+    created: &mut CreatedFiles,
+) -> Result<(), Refused> {
+    check_names(files)?;
     let text = include_str!("job.yml").replace("{{baseline}}\n", BASELINE);
     let install = install_step(binary, created)?;
-    created.write(path, text.replace("{{install}}\n", &install))?;
-    Ok(format!("fencepost compare {}", quoted(first)))
+    created.write(path, text.replace("{{install}}\n", &install))
 }

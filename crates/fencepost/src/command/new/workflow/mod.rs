@@ -6,8 +6,8 @@ mod job_files;
 mod program_check;
 mod scenario_suite;
 
-use super::github_runner::{cargo_build, install_step, note_subfolder};
-use super::{CreatedFiles, advice, check_free};
+use super::github_runner::{cargo_build, note_subfolder};
+use super::{CreatedFiles, check_free};
 use fencepost_sweep::Refused;
 use std::path::{Path, PathBuf};
 
@@ -36,7 +36,8 @@ pub(super) fn new(
     program: &[String],
 ) -> Result<String, Refused> {
     let kind = kind.unwrap_or_else(|| fitting_kind());
-    let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")), Path::to_owned);
+    let name = if kind == "advice" { "job" } else { kind };
+    let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{name}.yml")), Path::to_owned);
     if kind != "try" && (!program.is_empty() || parts.is_some()) {
         return Err(Refused::bad(
             "only `new workflow try` takes a program or `--parts`",
@@ -48,14 +49,7 @@ pub(super) fn new(
     let next: &str = match kind {
         "job" => &job_files::write(&path, binary, &mut created)?,
         "scenarios" => scenario_suite::write(&path, binary, &mut created)?,
-        "advice" => {
-            let text = include_str!("advice.yml")
-                .replace("{{baseline}}\n", BASELINE)
-                .replace("{{install}}\n", &install_step(binary, &mut created)?);
-            created.write(&path, &text)?;
-            created.write_if_missing(Path::new(advice::FILE), advice::TEMPLATE)?;
-            "put your own settings and figures into lock.toml, then:\n       fencepost advise lock.toml --gate"
-        }
+        "advice" => &job_files::write_with_template(&path, binary, &mut created)?,
         #[cfg(feature = "full")]
         "try" => {
             program_check::write(&path, binary, parts, program, &mut created)?;
@@ -70,7 +64,7 @@ pub(super) fn new(
             "cargo test"
         }
         other => {
-            let help = "`job` guards a job file, `scenarios` runs your scenarios, `advice` checks settings, \
+            let help = "`job` guards your job files, `advice` also writes one, `scenarios` runs your scenarios, \
                         `try` tests your program, `lock` tests a lock in Rust";
             return Err(Refused::no_such("workflow", other, KINDS, help));
         }
@@ -84,7 +78,7 @@ fn fitting_kind() -> &'static str {
         "lock"
     } else if !crate::command::job_files::find().is_empty() {
         "job"
-    } else if !Path::new(advice::FILE).exists() && scenario_suite::has_scenarios().is_ok_and(|has| has) {
+    } else if scenario_suite::has_scenarios().is_ok_and(|has| has) {
         "scenarios"
     } else {
         "advice"

@@ -1,32 +1,28 @@
-//! Tests the outage in which a healthy holder keeps its lock, and the changes that `fencepost advise` proposes.
+//! Tests the outage in which a healthy holder keeps its lock, and the changes that the search for headroom proposes.
 
-use crate::support::advice::{Advised, THOROUGH};
-use fencepost::StopFlag;
-use fencepost_job::advise::{AdviseOptions, Headroom, MeasuredTolerance, PlaceSample};
-use fencepost_job::guard::HeadroomLossReason;
+use crate::support::headroom::{Searched, parsed};
+use fencepost_job::guard::FloorFailure;
+use fencepost_job::headroom_search::{Headroom, MeasuredTolerance};
 use fencepost_model::{Hazard, SettingValue};
-use fencepost_report as report;
 
-/// Runs `advise` at every fourth place.
-fn sampled(file: &str) -> Advised {
-    let options = AdviseOptions { places: PlaceSample::Some { nth: 4, from: 0 }, ..THOROUGH };
-    Advised::with(file, options, &StopFlag::new())
+fn sampled(file: &str) -> Searched {
+    Searched::sampled(4, file)
 }
 
-fn proposed(advised: &Advised) -> Vec<String> {
-    advised.result.suggested_changes().into_iter().map(|change| change.option).collect()
+fn proposed(searched: &Searched) -> Vec<String> {
+    searched.changes().into_iter().map(|change| change.option).collect()
 }
 
 /// The file with the proposed values in place of `OPTIONS`, which stands in the table of its preset.
-fn mended(file: &str, advised: &Advised) -> String {
-    let changes = advised.result.suggested_changes();
+fn mended(file: &str, searched: &Searched) -> String {
+    let changes = searched.changes();
     let options: String =
         changes.iter().map(|it| format!(", {} = {}", it.option, it.then.to_toml())).collect();
     file.replace("OPTIONS", &options)
 }
 
-fn kept_millis(advised: &Advised) -> u64 {
-    match advised.result.keeps_lock.as_ref().map(|row| row.measured) {
+fn kept_millis(searched: &Searched) -> u64 {
+    match searched.result.keeps_lock.as_ref().map(|row| row.measured) {
         Some(MeasuredTolerance::UpTo { safe, .. }) => safe / 1_000_000,
         other => panic!("there is no limit: {other:?}"),
     }
@@ -39,21 +35,13 @@ fn a_leader_that_gives_up_is_safe_and_loses_its_lock() {
     let file = "lock = { preset = 'client-go'OPTIONS }\nsettings.members = 1\nheadroom = '0s'\n\
                 floor.keeps-lock = '15s'\n[environment]\npause.max = '500ms'\nunreachable.max = '15s'";
     let short = sampled(&file.replace("OPTIONS", ""));
-    assert_eq!(
-        (short.result.is_safe(), short.row(Hazard::Unreachable).headroom),
-        (Some(true), Headroom::Unlimited)
-    );
+    assert_eq!((short.is_safe(), short.row(Hazard::Unreachable).headroom), (Some(true), Headroom::Unlimited));
     assert!((5_000..12_000).contains(&kept_millis(&short)));
-    assert!(short.headline().starts_with("Yes: this lock is safe, but a healthy holder may lose its lock"));
-    assert_eq!(report::advice::to_json(&short.file, &short.result)["keeps-lock"]["enough"], false);
-    let losses = short.losses(None);
-    assert!(
-        matches!(losses[..], [ref one] if matches!(one.why, HeadroomLossReason::LosesLock(_)) && one.line == 4)
-    );
+    assert!(matches!(short.failures()[..], [FloorFailure::LosesLock { .. }]));
     assert_eq!(proposed(&short), ["LeaseDuration", "RenewDeadline"]);
     let long = sampled(&mended(file, &short));
-    assert_eq!(long.headline(), "Yes: this lock tolerates everything that the file gives.");
-    assert_eq!(long.losses(None), []);
+    assert_eq!(long.is_safe(), Some(true));
+    assert_eq!(long.failures(), []);
 }
 
 /// A fencing token makes every outage safe, but the lease still ends.
@@ -86,26 +74,25 @@ fn a_failed_floor_gets_a_proposal_that_meets_it() {
             "lock = {{ preset = '{preset}'OPTIONS }}\nfloor.{floor}\nenvironment.holds.max = '{hold}'"
         );
         let failed = sampled(&file.replace("OPTIONS", ""));
-        assert_eq!(failed.losses(None).len(), 1);
+        assert_eq!(failed.failures().len(), 1);
         assert_eq!(proposed(&failed), options);
         let passed = sampled(&mended(&file, &failed));
-        assert!(passed.losses(None).is_empty() && passed.result.long_work.is_none());
+        assert!(passed.failures().is_empty() && passed.result.long_work.is_none());
         assert!(proposed(&passed).iter().all(|option| !options.contains(&option.as_str())));
     }
 }
 
 #[test]
-fn a_proposal_says_what_it_weakens() {
-    let of = |floors: &str| {
-        sampled(&format!(
-            "lock = {{ preset = 'redis-py', timeout = '30s' }}\nenvironment.holds.max = '1s'\n[floor]\n{floors}"
-        ))
+fn a_proposal_keeps_the_other_floors() {
+    let file = |lease: &str, floors: &str| {
+        format!(
+            "lock = {{ preset = 'redis-py', timeout = '{lease}' }}\nenvironment.holds.max = '1s'\n[floor]\n{floors}"
+        )
     };
-    let weakens = |advised: Advised| advised.row(Hazard::Death).remedy.clone().map(|remedy| remedy.weakens);
-    assert_eq!(weakens(of("death = '10s'\npause = '5s'")), Some(vec![]));
-    let too_short = of("death = '500ms'");
-    assert!(too_short.text.contains("weakens"));
-    assert!(weakens(too_short).is_some_and(|hazards| hazards.contains(&Hazard::Pause)), "the work takes 1 s");
+    let of = |floors: &str| sampled(&file("30s", floors));
+    let both = "death = '10s'\npause = '5s'";
+    let [shorter] = &of(both).changes()[..] else { panic!("a shorter lease is enough") };
+    assert_eq!(sampled(&file(&shorter.then.to_string(), both)).failures(), []);
     // No lease tolerates every pause, and without one a dead holder keeps the lock.
     assert_eq!(proposed(&of("pause = 'hold'")), ["gate"]);
 }
@@ -113,12 +100,12 @@ fn a_proposal_says_what_it_weakens() {
 /// Curator reports SUSPENDED as soon as a connection breaks. Ignoring every state is no cure for that.
 #[test]
 fn a_holder_is_never_told_to_ignore_a_loss() {
-    let advised = sampled(
+    let searched = sampled(
         "lock = { preset = 'curator-leader-latch', members = 1, stops-at = 'SUSPENDED' }\n\
          [environment]\nholds.max = '1s'\nunreachable.max = '2s'",
     );
-    assert_eq!(kept_millis(&advised), 0);
-    let changes = advised.result.suggested_changes();
+    assert_eq!(kept_millis(&searched), 0);
+    let changes = searched.changes();
     assert!(matches!(&changes[..], [one] if one.then.to_string() == "LOST"), "{changes:?}");
 }
 
@@ -129,7 +116,6 @@ fn long_sweep_a_session_without_the_node_check_is_proposed() {
                 environment.unreachable.max = '10s'";
     let tied = sampled(&file.replace("OPTIONS", ""));
     assert_eq!(proposed(&tied), ["NodeChecks"]);
-    assert!(tied.text.contains("CreateNoChecks"));
     assert!(kept_millis(&sampled(&mended(file, &tied))) > 10_000);
 }
 
@@ -140,7 +126,7 @@ fn an_idle_connection_is_kept_alive() {
         |lock: &str, hold: &str| sampled(&format!("lock = {{ {lock} }}\nenvironment.holds.max = '{hold}'"));
     let pg = "preset = 'pg-advisory-lock', xact = true";
     let closed = format!("{pg}, idle_in_transaction_session_timeout = '30m'");
-    let changes = of(&closed, "70m").result.suggested_changes();
+    let changes = of(&closed, "70m").changes();
     assert!(matches!(&changes[..], [one] if one.option == "keep-alive" && one.then.to_string() == "10m"));
     let kept = of(&format!("{closed}, keep-alive = '10m'"), "70m");
     assert!(
@@ -148,16 +134,15 @@ fn an_idle_connection_is_kept_alive() {
             && matches!(kept.row(Hazard::Pause).measured, MeasuredTolerance::UpTo { .. })
     );
     assert_eq!(proposed(&of("preset = 'pymysqllock', wait_timeout = '6s'", "1m")), ["refresh_interval_secs"]);
-    let warns = |advised: &Advised| advised.text.contains("connection is idle while you work");
-    assert!(warns(&of(pg, "70m")) && !warns(&of(pg, "1s")) && !warns(&kept));
 }
 
 #[test]
 fn redsync_gets_a_warning_unless_it_tries_only_once() {
     for (tries, warns) in [(32, true), (1, false)] {
-        let file =
-            format!("lock = {{ preset = 'redsync', WithTries = {tries} }}\nenvironment.holds.max = '1s'");
-        assert_eq!(Advised::of(&file).text.contains("redsync.WithTries(1)"), warns);
+        let file = parsed(&format!("lock = {{ preset = 'redsync', WithTries = {tries} }}"));
+        let chosen = file.variant.preset.expect("the lock is a preset");
+        let warnings = (chosen.preset.warnings)(&chosen.options);
+        assert_eq!(warnings.concat().contains("redsync.WithTries(1)"), warns);
     }
 }
 
@@ -166,7 +151,7 @@ fn redsync_gets_a_warning_unless_it_tries_only_once() {
 #[ignore = "needs the gate"]
 fn a_silent_server_uses_up_the_lease_of_redsync() {
     let of = |more: &str| {
-        Advised::of(&format!(
+        Searched::of(&format!(
             "lock = {{ preset = 'redsync', servers = 3, persistence = 'aof-always'{more} }}\n\
              [environment]\nholds.max = '4s'\nfailover.detect = '10s'"
         ))
@@ -177,9 +162,6 @@ fn a_silent_server_uses_up_the_lease_of_redsync() {
         Some("5s")
     );
     assert_eq!(ignored.row(Hazard::Failover).headroom, Headroom::None);
-    assert!(
-        ignored.row(Hazard::Failover).failing_run.is_some() && ignored.text.contains("ContextTimeoutEnabled")
-    );
+    assert!(ignored.row(Hazard::Failover).failing_run.is_some());
     assert_eq!(obeyed.row(Hazard::Failover).headroom, Headroom::Unlimited);
-    assert!(!obeyed.text.contains("ContextTimeoutEnabled"));
 }

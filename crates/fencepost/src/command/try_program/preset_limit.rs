@@ -1,6 +1,6 @@
-//! Computes the longest harmless fault for the lock library of a program, as `fencepost advise` does.
+//! Computes the longest harmless fault for the lock library of a program, from the formula of its preset.
 
-use fencepost_job::advise::{AdviseOptions, PlaceSample, formula};
+use fencepost_job::headroom_search::{HeadroomOptions, PlaceSample, formula};
 use fencepost_model::{Hazard, Quantity, Span, ToleratedAmount};
 use fencepost_report::program::words::time;
 use fencepost_scenario::parse_advice;
@@ -16,8 +16,8 @@ pub(super) fn check_name(preset: &str) -> Result<(), Refused> {
     Err(Refused::not_among(["preset", "presets"], preset, KNOWN.iter().map(|library| library.preset)))
 }
 
-/// The longest harmless pause, as `fencepost advise` computes it from the lock's settings.
-pub(super) struct AdvisedLimit {
+/// The longest harmless pause, as the formula gives it from the lock's settings.
+pub(super) struct PresetLimit {
     /// `None` if a pause is harmless however long it lasts.
     longest: Option<Span>,
     /// The settings, such as `redis-py with timeout = "30s"`.
@@ -26,12 +26,12 @@ pub(super) struct AdvisedLimit {
     reason: &'static str,
 }
 
-impl AdvisedLimit {
+impl PresetLimit {
     /// Compares the computed limit with the margin that was measured for the program.
     pub fn compared(&self, safe: Span, harmful: Span) -> String {
-        let AdvisedLimit { longest, settings, reason } = self;
+        let PresetLimit { longest, settings, reason } = self;
         let computed = longest.map_or_else(|| "no limit".to_owned(), time);
-        let text = format!("`fencepost advise` computes {computed} for {settings} ({reason})");
+        let text = format!("The lock's formula gives {computed} for {settings} ({reason})");
         let longest = longest.unwrap_or(Span::LONGEST);
         if safe.saturating_sub(longest).max(longest.saturating_sub(harmful)).0 <= safe.0 / 10 {
             return format!("{text}.");
@@ -58,12 +58,12 @@ impl SeenLock {
     }
 }
 
-/// The longest harmless pause according to `advise`; `None` if no preset fits.
+/// The longest harmless pause according to the formula; `None` if no preset fits.
 pub(super) fn limit(
     catalogue: &Catalogue,
     SeenLock { library, lease, hold, is_renewed }: SeenLock,
     preset: Option<&str>,
-) -> Option<AdvisedLimit> {
+) -> Option<PresetLimit> {
     let (library, reason) = match preset {
         Some(preset) => {
             (*KNOWN.iter().find(|library| library.preset == preset)?, "the preset that you named")
@@ -77,7 +77,7 @@ pub(super) fn limit(
     let options = options.trim_end_matches([',', ' ']);
     let longest =
         tolerated(catalogue, Hazard::Pause, &format!("preset = \"{}\", {options}", library.preset), hold)?;
-    Some(AdvisedLimit { longest, settings: format!("{} with {options}", library.preset), reason })
+    Some(PresetLimit { longest, settings: format!("{} with {options}", library.preset), reason })
 }
 
 /// Computes the longest tolerated fault from the library preset's formula, for a lock that is held for
@@ -89,7 +89,7 @@ fn tolerated(catalogue: &Catalogue, hazard: Hazard, lock: &str, hold: Span) -> O
     );
     let no_log = |_: &str| Err("there is no log".to_owned());
     let advice = parse_advice("try.toml", &text, &catalogue.vocabulary(), &no_log).ok()?;
-    let options = AdviseOptions {
+    let options = HeadroomOptions {
         runtime: crate::command::shared_args::runtime(None).ok()?,
         jobs: None,
         places: PlaceSample::All,
@@ -106,7 +106,7 @@ fn tolerated(catalogue: &Catalogue, hazard: Hazard, lock: &str, hold: Span) -> O
 mod tests {
     use super::*;
 
-    /// For every known lock library, `advise` must compute a tolerated pause just under the lease. Otherwise
+    /// For every known lock library, the formula must give a tolerated pause just under the lease. Otherwise
     /// the report of `fencepost try` would silently omit this prediction.
     #[test]
     fn a_pause_is_tolerated_for_the_rest_of_the_lease() {

@@ -1,31 +1,22 @@
-//! Tests that `fencepost advise` gives the known answers, and that its computed tolerances match simulated
-//! ones.
+//! Tests that the search for headroom gives the known answers, and that formulas match simulated tolerances.
 //!
 //! The expected behaviour after a failed renewal comes from each library's source code and from runs of the
 //! real clients.
 
-use crate::support::advice::{Advised, ORDINARY, THOROUGH, parsed};
+use crate::support::headroom::{ORDINARY, Searched, THOROUGH, parsed};
 use crate::support::{CATALOGUE, sample};
-use fencepost::{StopFlag, ViolationSignature, shrink_found};
-use fencepost_job::advise::{Headroom, MeasuredTolerance, MissingFigure, formula};
-use fencepost_model::{Hazard, Site, ToleratedAmount, property_name};
-use fencepost_sim::Runtime;
+use fencepost_job::headroom_search::{Headroom, MeasuredTolerance, MissingFigure, formula};
+use fencepost_model::{Hazard, Quantity, Site, Span, ToleratedAmount, property_name};
 
-/// The first line of the `advise` report answers "Yes", "No" or "Not known". All other lines fit in 80
-/// columns.
 #[test]
-fn the_answer_comes_first_and_the_rest_fits_80_columns() {
+fn the_environment_decides_whether_a_lock_is_safe() {
     let lock = "lock = { preset = 'redsync', WithExpiry = '30s', replicas = 0, persistence = 'aof-always' }";
-    for (environment, answer, is_safe) in [
-        (ORDINARY, "Yes: ", Some(true)),
-        ("[environment]\nholds = { max = '1s' }", "Not known: ", None),
-        ("[environment]\nholds = { max = '40s' }", "No: ", Some(false)),
+    for (environment, is_safe) in [
+        (ORDINARY, Some(true)),
+        ("[environment]\nholds = { max = '1s' }", None),
+        ("[environment]\nholds = { max = '40s' }", Some(false)),
     ] {
-        let advised = Advised::of(&format!("{lock}\n{environment}"));
-        assert!(advised.text.starts_with(answer));
-        assert_eq!(advised.result.is_safe(), is_safe);
-        let long = advised.text.lines().skip(1).find(|line| line.chars().count() > 80);
-        assert_eq!(long, None);
+        assert_eq!(Searched::of(&format!("{lock}\n{environment}")).is_safe(), is_safe);
     }
 }
 
@@ -39,44 +30,39 @@ fn a_restart_must_not_outlast_the_lease() {
             "lock = {{ preset = 'redisson-rlock', replicas = 0, persistence = 'aof-always' }}\n\
              [environment]\nfailover = {{ detect = '{takes}' }}\nholds = {{ max = '10m' }}"
         );
-        Advised::about(&[Hazard::Failover], &file).row(Hazard::Failover).headroom
+        Searched::about(&[Hazard::Failover], &file).row(Hazard::Failover).headroom
     };
     assert!(matches!(headroom("5s"), Headroom::Left(_)));
     assert!(matches!(headroom("40s"), Headroom::Short(_)));
 }
 
-/// If the work takes longer than the lease, the `advise` report says so first, because that causes damage
-/// even without a fault.
 #[test]
-fn work_that_outlives_its_lease_comes_first() {
-    for (lock, hold, remedy) in [
-        ("preset = 'redsync', WithExpiry = '15s'", "2m", "redsync.WithExpiry(150000*time.Millisecond)"),
-        ("preset = 'python-redis-lock', expire = '10s'", "1m", "expire=10, auto_renewal=True)"),
-        ("preset = 'redisson-rlock', leaseTime = '10s'", "45s", "lock.lock();"),
-        ("preset = 'node-redlock', duration = '3s'", "8s", "await redlock.using("),
-        ("preset = 'redis-py', timeout = '6s'", "30s", "client.lock(\"orders\", timeout="),
+fn work_that_outlives_its_lease_does_damage_without_a_fault() {
+    for (lock, hold, option) in [
+        ("preset = 'redsync', WithExpiry = '15s'", "2m", "WithExpiry"),
+        ("preset = 'python-redis-lock', expire = '10s'", "1m", "auto_renewal"),
+        ("preset = 'redisson-rlock', leaseTime = '10s'", "45s", "leaseTime"),
+        ("preset = 'node-redlock', duration = '3s'", "8s", "using"),
+        ("preset = 'redis-py', timeout = '6s'", "30s", "timeout"),
     ] {
         let file = format!("lock = {{ {lock} }}\n[environment]\nholds = {{ max = '{hold}' }}");
-        let advised = Advised::about(&[Hazard::Pause], &file);
-        assert!(advised.text.starts_with("No: the work takes up to "));
-        assert!(advised.text.contains(remedy));
-        assert_eq!(advised.row(Hazard::Pause).headroom, Headroom::BrokenAnyway);
-        assert!(!advised.text.contains("enough"));
+        let searched = Searched::about(&[Hazard::Pause], &file);
+        assert_eq!(searched.row(Hazard::Pause).headroom, Headroom::BrokenAnyway);
+        assert!(searched.changes().iter().any(|change| change.option == option));
         // Control: the same lock with work that fits into the lease.
-        let advised = Advised::about(&[Hazard::Pause], &file.replace(hold, "1s"));
-        assert!(advised.result.long_work.is_none());
+        let searched = Searched::about(&[Hazard::Pause], &file.replace(hold, "1s"));
+        assert!(searched.result.long_work.is_none());
     }
 }
 
-/// If the work outlasts the lease but the owner stops at its deadline, `advise` reports unfinished work
-/// rather than damage.
+/// If the work outlasts the lease but the owner stops at its deadline, the work stays unfinished and does no damage.
 #[test]
 #[ignore = "needs the gate"]
 fn work_that_stops_at_its_deadline_is_never_finished() {
     let file = "lock = { preset = 'redsync' }\nobeys-deadline = true\n[environment]\nholds = { max = '1m' }";
-    let advised = Advised::of(file);
-    assert!(advised.headline().ends_with("so long work is never finished."));
-    assert!(advised.result.long_work.is_some_and(|work| !work.does_harm()));
+    let searched = Searched::of(file);
+    assert_eq!(searched.is_safe(), Some(false));
+    assert!(searched.result.long_work.is_some_and(|work| work.stops && !work.does_harm()));
 }
 
 /// If the file gives no hold times (`holds`), results that depend on them are "not known". For a lock with a
@@ -88,13 +74,11 @@ fn results_that_need_hold_times_are_unknown_without_them() {
             "lock = {{ {lock} }}\n[environment]\npause = {{ max = '1s' }}\nunreachable = {{ max = '40s' }}"
         )
     };
-    let advised = Advised::of(&file("preset = 'redis-py', timeout = '20s'"));
+    let searched = Searched::of(&file("preset = 'redis-py', timeout = '20s'"));
     for hazard in [Hazard::Pause, Hazard::Unreachable, Hazard::LostReply] {
-        assert_eq!(advised.row(hazard).headroom, Headroom::NotKnown(MissingFigure::Holds), "{hazard}");
+        assert_eq!(searched.row(hazard).headroom, Headroom::NotKnown(MissingFigure::Holds), "{hazard}");
     }
-    assert!(advised.text.starts_with("Not known: it depends on ") && advised.text.contains("  holds = "));
-    assert!(!advised.text.contains("enough"));
-    let watchdog = Advised::about(
+    let watchdog = Searched::about(
         &[Hazard::Unreachable],
         &file("preset = 'redisson-rlock', lockWatchdogTimeout = '60s'"),
     );
@@ -104,7 +88,7 @@ fn results_that_need_hold_times_are_unknown_without_them() {
 /// The longest store outage that a holder tolerates during long work, in milliseconds.
 fn tolerated_outage(lock: &str) -> u64 {
     let environment = "[environment]\nholds = { max = '10m' }\nunreachable = { max = '1s' }";
-    Advised::about(&[Hazard::Unreachable], &format!("lock = {{ {lock} }}\n{environment}"))
+    Searched::about(&[Hazard::Unreachable], &format!("lock = {{ {lock} }}\n{environment}"))
         .safe_millis(Hazard::Unreachable)
 }
 
@@ -143,82 +127,55 @@ fn renewal_fails_as_it_does_in_each_library() {
 #[test]
 fn a_lost_reply_locks_everybody_out_without_an_expiry() {
     let file = "lock = { preset = 'redis-py' }\n[environment]\nholds = { max = '1s' }";
-    let advised = Advised::about(&[Hazard::LostReply], file);
-    let lost = advised.row(Hazard::LostReply);
+    let searched = Searched::about(&[Hazard::LostReply], file);
+    let lost = searched.row(Hazard::LostReply);
     assert_eq!(lost.headroom, Headroom::None);
     assert_eq!(lost.failing_run.as_ref().map(|(property, _)| *property), Some(property_name::PROGRESS));
     let expiring =
-        Advised::about(&[Hazard::LostReply], &file.replace("'redis-py'", "'redis-py', timeout = '30s'"));
+        Searched::about(&[Hazard::LostReply], &file.replace("'redis-py'", "'redis-py', timeout = '30s'"));
     assert_ne!(expiring.row(Hazard::LostReply).headroom, Headroom::None);
 }
 
-/// If the advice file omits replicas and persistence, the report asks for them instead of assuming that a
-/// failover is safe.
+/// If the advice file omits replicas and persistence, a failover is not known to be safe.
 #[test]
 #[ignore = "needs the gate"]
 fn a_missing_deployment_is_asked_for() {
     let headroom = |more: &str| {
         let lock = format!("lock = {{ preset = 'redisson-rlock'{more} }}");
-        let advised =
-            Advised::about(&[Hazard::Failover], &format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
-        (advised.row(Hazard::Failover).headroom, advised.text)
+        let searched =
+            Searched::about(&[Hazard::Failover], &format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
+        searched.row(Hazard::Failover).headroom
     };
-    let (unknown, text) = headroom("");
-    assert_eq!(unknown, Headroom::NotKnown(MissingFigure::Deployment));
-    assert!(text.contains("  replicas = ") && text.contains("  persistence = "));
-    let (durable, _) = headroom(", persistence = 'aof-always'");
+    assert_eq!(headroom(""), Headroom::NotKnown(MissingFigure::Deployment));
+    let durable = headroom(", persistence = 'aof-always'");
     assert!(matches!(durable, Headroom::NotKnown(_)), "there may be replicas");
-    assert_eq!(headroom(", persistence = 'none'").0, Headroom::None);
-    assert_eq!(headroom(", replicas = 1").0, Headroom::None, "it does not wait for a replica that is away");
-    assert_eq!(headroom(", replicas = 0, persistence = 'aof-always'").0, Headroom::Unlimited);
+    assert_eq!(headroom(", persistence = 'none'"), Headroom::None);
+    assert_eq!(headroom(", replicas = 1"), Headroom::None, "it does not wait for a replica that is away");
+    assert_eq!(headroom(", replicas = 0, persistence = 'aof-always'"), Headroom::Unlimited);
 }
 
-/// If the lock fails even without faults, the report's first line says why, and does not blame a pause.
+/// A commit after the release leaves no room for a pause, and neither do round trips that use up the lease.
 #[test]
 #[ignore = "needs the gate"]
-fn the_first_line_names_the_cause_and_not_a_fault() {
-    for (file, cause, remedy) in [
-        (
-            "lock = { preset = 'redisson-rlock' }\ncommit = 'after-release'\n[environment]\nholds = { max = '1s' }",
-            "No: the lock is released before the work is committed",
-            "commit the work first",
-        ),
-        (
-            "lock = { preset = 'redis-py', timeout = '8s' }\n[environment]\nholds = { max = '3s' }\n\
-             round-trip = { p50 = '90ms', max = '2.5s' }",
-            "No: the work takes up to 3s and each request up to 2s 500ms",
-            "client.lock(\"orders\", timeout=",
-        ),
+fn a_lock_that_fails_without_a_fault_has_no_headroom() {
+    for file in [
+        "lock = { preset = 'redisson-rlock' }\ncommit = 'after-release'\n[environment]\nholds = { max = '1s' }",
+        "lock = { preset = 'redis-py', timeout = '8s' }\n[environment]\nholds = { max = '3s' }\n\
+         round-trip = { p50 = '90ms', max = '2.5s' }",
     ] {
-        let advised = Advised::of(file);
-        assert!(advised.text.starts_with(cause) && advised.text.contains(remedy));
+        assert_eq!(Searched::of(file).row(Hazard::Pause).headroom, Headroom::None);
     }
 }
 
-/// The report warns that a short cron job can run twice: one machine may finish before the other starts.
-#[test]
-#[ignore = "needs the gate"]
-fn a_short_job_may_be_done_twice_under_any_lock() {
-    let warns = |holds: &str, gate: &str| {
-        let lock = "lock = { preset = 'python-redis-lock', expire = '599s' }";
-        let file = format!("{lock}\n{gate}\n[environment]\nholds = {holds}");
-        Advised::of(&file).text.contains("not one after the other")
-    };
-    assert!(warns("{ per-day = 144, max = '220ms' }", ""));
-    assert!(!warns("{ per-day = 144, max = '5m' }", ""), "the others find the lock taken");
-    assert!(!warns("{ per-day = 90000, max = '220ms' }", ""), "these are no scheduled jobs");
-    assert!(!warns("{ per-day = 144, max = '220ms' }", "gate = 'once-per-key'"));
-}
-
-/// `advise` handles very long leases, because schedulers hold locks for a day or more.
+/// Schedulers hold locks for a day or more.
 #[test]
 fn a_lease_may_last_a_year() {
     for lock in
         ["lock = 'redis'\nsettings = { ttl = '365d' }", "lock = { preset = 'redis-py', timeout = '24h' }"]
     {
-        let advised =
-            Advised::about(&[Hazard::Pause], &format!("{lock}\n[environment]\nholds = {{ max = '6h' }}"));
-        assert!(advised.safe_millis(Hazard::Pause) > 17 * 3_600_000);
+        let searched =
+            Searched::about(&[Hazard::Pause], &format!("{lock}\n[environment]\nholds = {{ max = '6h' }}"));
+        assert!(searched.safe_millis(Hazard::Pause) > 17 * 3_600_000);
     }
 }
 
@@ -229,16 +186,16 @@ fn long_sweep_formula_and_search_agree_for_every_preset() {
     for preset in CATALOGUE.presets() {
         let has_replicas = preset.options.iter().any(|option| option.spec.name == "replicas");
         for more in [""].into_iter().chain(has_replicas.then_some(", replicas = 1")) {
-            let advised = Advised::ordinary(&format!("lock = {{ preset = '{}'{more} }}", preset.name));
-            for row in advised.result.rows {
+            let searched = Searched::ordinary(&format!("lock = {{ preset = '{}'{more} }}", preset.name));
+            for row in searched.result.rows {
                 assert!(row.placements > 0 || matches!(row.headroom, Headroom::NotKnown(_)), "{row:?}");
             }
         }
     }
 }
 
-/// For every kind of check at the resource, the tolerance that `advise` computes matches the one that it
-/// finds by simulation. This includes outages that delay a reply to an owner that ignores its deadline.
+/// For every kind of check at the resource, the formula matches the simulated tolerance.
+/// This includes outages that delay a reply to an owner that ignores its deadline.
 #[test]
 #[ignore = "needs the gate"]
 fn formula_and_search_agree_behind_every_gate() {
@@ -259,11 +216,11 @@ fn formula_and_search_agree_behind_every_gate() {
     }
     // This step reaches every lock and every gate.
     for file in sample(5, files) {
-        assert_eq!(Advised::ordinary(&file).result.rows.len(), Hazard::ALL.len());
+        assert_eq!(Searched::ordinary(&file).result.rows.len(), Hazard::ALL.len());
     }
 }
 
-/// `advise` computes no tolerance for a deliberately flawed check at the resource. With the check
+/// There is no formula for a deliberately flawed check at the resource. With the check
 /// `token-strict`, no pause is tolerated if the owner commits after its release.
 #[test]
 fn a_flawed_gate_gets_no_formula() {
@@ -284,15 +241,15 @@ fn a_flawed_gate_gets_no_formula() {
 /// work past its lease.
 #[test]
 fn an_outage_delays_the_reply_to_an_acquire() {
-    let advised = Advised::ordinary_about(
+    let searched = Searched::ordinary_about(
         &[Hazard::Unreachable],
         "lock = { preset = 'redis-py', timeout = '10s', version = '7' }",
     );
-    let safe = advised.safe_millis(Hazard::Unreachable);
+    let safe = searched.safe_millis(Hazard::Unreachable);
     // The delayed acquire reply must arrive within 5.88 s. TCP retransmits it after 3.2 s and next after
     // 6.4 s, so the outage must be shorter than 3.2 s.
     assert!((3_000..3_200).contains(&safe), "{safe} ms");
-    let obedient = Advised::ordinary_about(
+    let obedient = Searched::ordinary_about(
         &[Hazard::Unreachable],
         "lock = 'redis'\nsettings = { ttl = '10s' }\nobeys-deadline = true",
     );
@@ -310,8 +267,8 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
         (r#"{ preset = "python-redis-lock", expire = "10s", auto_renewal = true }"#, 0),
     ] {
         let long = ORDINARY.replace("\"4s\"", "\"40s\"");
-        let advised = Advised::about(&[Hazard::Unreachable], &format!("lock = {lock}\n{long}"));
-        let safe = advised.safe_millis(Hazard::Unreachable);
+        let searched = Searched::about(&[Hazard::Unreachable], &format!("lock = {lock}\n{long}"));
+        let safe = searched.safe_millis(Hazard::Unreachable);
         assert!((limit..limit + 1_500).contains(&safe), "{lock}: {safe} ms");
     }
 }
@@ -320,18 +277,18 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
 #[test]
 fn a_watchdog_lock_tolerates_its_lease_minus_the_renewal_period() {
     let file = "lock = { preset = 'redisson-rlock' }\n[environment]\nholds = { max = '10m' }";
-    let advised = Advised::about(&[Hazard::Pause], file);
-    let pause = advised.safe_millis(Hazard::Pause);
+    let searched = Searched::about(&[Hazard::Pause], file);
+    let pause = searched.safe_millis(Hazard::Pause);
     assert!((18_800..19_100).contains(&pause), "expected 30s minus 10.1s minus 1s, found {pause} ms");
 }
 
 #[test]
 fn asynchronous_replicas_leave_no_headroom_for_a_failover() {
-    let advised = Advised::ordinary_about(
+    let searched = Searched::ordinary_about(
         &[Hazard::Failover],
         r#"lock = { preset = "redisson-rlock", replicas = 2, checkLockSyncedSlaves = false }"#,
     );
-    let failover = advised.row(Hazard::Failover);
+    let failover = searched.row(Hazard::Failover);
     assert!(matches!(failover.headroom, Headroom::None | Headroom::Short(_)), "{:?}", failover.headroom);
     assert!(failover.failing_run.is_some(), "a failing run was found");
 }
@@ -339,47 +296,47 @@ fn asynchronous_replicas_leave_no_headroom_for_a_failover() {
 #[test]
 fn a_hazard_without_any_headroom_gets_a_remedy() {
     let lock = "lock = 'redis'\nsettings = { ttl = '30s', persistence = 'none' }";
-    let advised = Advised::ordinary_about(&[Hazard::Failover], lock);
-    let failover = advised.row(Hazard::Failover);
+    let searched = Searched::ordinary_about(&[Hazard::Failover], lock);
+    let failover = searched.row(Hazard::Failover);
     assert_eq!(failover.headroom, Headroom::None);
-    assert_eq!(failover.remedy.as_ref().map(|remedy| remedy.change.option.as_str()), Some("persistence"));
+    assert_eq!(failover.remedy.as_ref().map(|remedy| remedy.changes[0].option.as_str()), Some("persistence"));
 }
 
-/// The report says that `WAIT` does not guarantee a safe failover, although no single fault breaks the lock.
+/// `WAIT` does not guarantee a safe failover, although no single fault breaks the lock.
 #[test]
 #[ignore = "needs the gate"]
 fn waiting_for_a_replica_guarantees_nothing() {
     let lock = "lock = 'redis-failover'\nsettings = { ttl = '30s', renew = '10s', replicas = 1, wait = 1 }";
-    let advised =
-        Advised::about(&[Hazard::Failover], &format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
-    assert_eq!(advised.row(Hazard::Failover).headroom, Headroom::NotPromised);
-    assert!(advised.text.starts_with("No: nothing guarantees that this lock survives"));
+    let searched =
+        Searched::about(&[Hazard::Failover], &format!("{lock}\n[environment]\nholds = {{ max = '2s' }}"));
+    assert_eq!(searched.row(Hazard::Failover).headroom, Headroom::NotPromised);
 }
 
 #[test]
 fn a_lock_without_an_expiry_never_recovers_from_a_dead_holder() {
-    let advised =
-        Advised::ordinary("lock = 'redis'\nsettings = { expiry = false, persistence = 'aof-always' }");
-    assert_eq!(advised.row(Hazard::Death).measured, MeasuredTolerance::Never);
-    let worst = advised.result.worst().expect("one hazard has no headroom");
-    assert_eq!(worst.hazard, Hazard::Death);
-    let (property, failing_run) = worst.failing_run.as_ref().expect("a failing run was found");
+    let searched =
+        Searched::ordinary("lock = 'redis'\nsettings = { expiry = false, persistence = 'aof-always' }");
+    assert_eq!(searched.row(Hazard::Death).measured, MeasuredTolerance::Never);
+    let death = searched.row(Hazard::Death);
+    assert_eq!(death.headroom, Headroom::None);
+    let (property, failing_run) = death.failing_run.as_ref().expect("a failing run was found");
     assert_eq!(*property, property_name::PROGRESS);
     assert_eq!(failing_run.plan.faults.len(), 1, "one death is enough");
-    let advised = Advised::ordinary("lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }");
-    let MeasuredTolerance::Within(longest) = advised.row(Hazard::Death).measured else {
+    let searched =
+        Searched::ordinary("lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always' }");
+    let MeasuredTolerance::Within(longest) = searched.row(Hazard::Death).measured else {
         panic!("the lock should become free")
     };
     assert!((10_000..10_400).contains(&(longest / 1_000_000)), "{longest}");
 }
 
-/// `advise` reports that a job runs twice if the holder dies between calling an external provider and
+/// A job runs twice if the holder dies between calling an external provider and
 /// recording the result. An idempotency key prevents this.
 #[test]
 fn a_death_does_harm_at_a_provider_without_keys() {
     let lock = "lock = 'redis'\nsettings = { ttl = '10s', persistence = 'aof-always', fencing = true }";
     let of = |provider: &str| {
-        Advised::ordinary_about(
+        Searched::ordinary_about(
             &[Hazard::Death],
             &format!("{lock}\ngate = 'token-seq'\nprovider = '{provider}'"),
         )
@@ -392,70 +349,47 @@ fn a_death_does_harm_at_a_provider_without_keys() {
     assert_eq!(*property, property_name::NO_LOST_UPDATE);
     assert_eq!(failing_run.violation.evidence.site(), Site::Provider);
     let keyed = of("once-per-key");
-    assert_eq!(keyed.row(Hazard::Death).failing_run.as_ref().map(|(property, _)| *property), None);
-    let floored = Advised::about(
+    assert_eq!(keyed.broken(Hazard::Death), None);
+    let floored = Searched::about(
         &[Hazard::Death],
         &format!("{lock}\nprovider = 'none'\n{ORDINARY}\n[floor]\ndeath = 'hold'\n"),
     );
-    let short = floored.losses(None);
-    assert!(short.iter().any(|short| short.hazard == Hazard::Death), "{short:?}");
+    let short = floored.failures();
+    assert!(short.iter().any(|short| short.hazard() == Hazard::Death), "{short:?}");
 }
 
-/// The run that shows the worst hazard shrinks to a scenario with a single fault.
+/// 4s of work and a pause of 4.1s outlast the lease of 8s.
 #[test]
-fn the_worst_hazard_shrinks_to_one_fault() {
-    let advised = Advised::ordinary(r#"lock = { preset = "redsync", replicas = 0 }"#);
-    let worst = advised.result.worst().expect("4s of work and a pause of 4.1s outlast the lease of 8s");
-    assert_eq!(worst.hazard, Hazard::Pause);
-    let (property, failing_run) = worst.failing_run.as_ref().expect("a failing run was found");
-    let signature = ViolationSignature::of(property, &failing_run.violation, &failing_run.roster);
-    let shrunk = shrink_found(
-        &CATALOGUE,
-        &advised.result.scenario,
-        &failing_run.plan,
-        &signature,
-        Runtime::best(),
-        &StopFlag::new(),
-    )
-    .unwrap();
-    assert_eq!(shrunk.after.faults, 1);
-    assert_eq!(*property, property_name::EXCLUSIVE_BELIEF);
+fn a_pause_beyond_the_lease_gives_two_holders() {
+    let searched = Searched::ordinary_about(&[Hazard::Pause], "lock = { preset = 'redsync', replicas = 0 }");
+    assert!(matches!(searched.row(Hazard::Pause).headroom, Headroom::Short(_)));
+    assert_eq!(searched.broken(Hazard::Pause), Some(property_name::EXCLUSIVE_BELIEF));
 }
 
-/// If the lock tolerates too little, the report suggests a new value for an option, and simulation confirms
+/// If the lock tolerates too little, the search suggests a new value for an option, and simulation confirms
 /// that it is enough.
 #[test]
 fn a_suggested_remedy_is_confirmed() {
     let text = format!(
         "lock = {{ preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }}\nheadroom = \"1s\"\n{ORDINARY}"
     );
-    let advised = Advised::about(&[Hazard::Pause], &text);
-    let pause = advised.row(Hazard::Pause);
+    let searched = Searched::about(&[Hazard::Pause], &text);
+    let pause = searched.row(Hazard::Pause);
     assert!(matches!(pause.headroom, Headroom::Short(_)), "{:?}", pause.headroom);
     let remedy = pause.remedy.as_ref().expect("a longer lease helps");
-    assert_eq!(remedy.change.option, "lockWatchdogTimeout");
+    let [change] = &remedy.changes[..] else { panic!("one option is enough") };
+    assert_eq!(change.option, "lockWatchdogTimeout");
     assert!(remedy.confirmed, "{remedy:?}");
-    assert!(remedy.tolerance >= Some(5_100_000_000), "a pause of 4.1s and a headroom of 1s: {remedy:?}");
-}
-
-/// With one non-persistent server, four restarts a year and a lock that is held half of the time, `advise`
-/// predicts two lost locks a year.
-#[test]
-fn without_replicas_a_failover_loses_what_is_held() {
-    let text = "lock = { preset = 'redis-py', timeout = '9s', replicas = 0, persistence = 'none' }\n\
-                [environment]\nfailover = { detect = '1s', per-year = 4 }\n\
-                holds = { per-day = 43200, min = '1s', max = '1s' }\n";
-    let advised = Advised::of(text);
-    let loss = advised.result.losses.iter().find(|loss| loss.hazard == Hazard::Failover).unwrap();
-    assert!(!loss.unreplicated, "there is no replica that could have the key");
-    let (held, per_year) = (loss.held.unwrap(), loss.per_year.unwrap());
-    assert!(held.abs_diff(500_000) < 1_000 && per_year.abs_diff(2_000) < 10, "{loss:?}");
+    let changed = parsed(&text.replacen("\"5s\"", &change.then.to_toml(), 1));
+    let limit = formula(&CATALOGUE, &changed, Hazard::Pause, THOROUGH).unwrap().map(|formula| formula.limit);
+    let needed = ToleratedAmount::UpTo(Quantity::Span(Span::from_millis(5_100)));
+    assert!(limit >= Some(needed), "a pause of 4.1s and a headroom of 1s: {limit:?}");
 }
 
 /// `tests/audit/sessions.rs` has the same margin from the grid: the TTL, minus a third of it and half a second.
 #[test]
 fn short_work_does_not_widen_the_margin_of_a_session_of_etcd() {
     let file = "lock = { preset = 'etcd-mutex', WithTTL = '60s' }\nenvironment.holds.max = '500ms'";
-    let safe = Advised::about(&[Hazard::Pause], file).safe_millis(Hazard::Pause);
+    let safe = Searched::about(&[Hazard::Pause], file).safe_millis(Hazard::Pause);
     assert!((39_000..=39_500).contains(&safe), "{safe} ms");
 }

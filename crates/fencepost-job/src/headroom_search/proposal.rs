@@ -1,44 +1,34 @@
 //! Merges the changes that single hazards call for into the list that the user sees.
 
-use super::AdviceResult;
+use super::HeadroomResult;
 use crate::changes::SuggestedChange;
 use crate::margins::hazard_result::HazardResult;
 use fencepost_model::{SettingValue, Span};
 
 /// Options that change together, and what that is good for.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct Proposal<'a> {
     pub changes: Vec<SuggestedChange>,
-    /// Whether the change makes the lock last as long as the work.
-    pub cures_long_work: bool,
     /// The hazards whose remedy it is.
     pub rows: Vec<&'a HazardResult>,
-    /// Set if it is the remedy for [`AdviceResult::keeps_lock`].
-    pub keeps_lock: Option<&'a HazardResult>,
 }
 
-impl AdviceResult {
+impl HeadroomResult {
     /// The changes that help. If several hazards move the same option the same way, the farthest value is used.
     pub fn proposals(&self) -> Vec<Proposal<'_>> {
         let mut all = Vec::new();
         for cure in self.long_work.iter().flat_map(|work| &work.cures) {
-            add(&mut all, vec![cure.clone()]).cures_long_work = true;
+            add(&mut all, vec![cure.clone()]);
         }
         for row in &self.rows {
             if let Some(remedy) = &row.remedy {
-                add(&mut all, remedy.changes()).rows.push(row);
+                add(&mut all, remedy.changes.clone()).rows.push(row);
             }
         }
         if let Some(remedy) = self.keeps_lock.as_ref().and_then(|row| row.remedy.as_ref()) {
-            add(&mut all, remedy.changes()).keeps_lock = self.keeps_lock.as_ref();
+            add(&mut all, remedy.changes.clone());
         }
         all
-    }
-
-    /// The option changes of all [`proposals`](Self::proposals).
-    pub fn suggested_changes(&self) -> Vec<SuggestedChange> {
-        self.proposals().into_iter().flat_map(|proposal| proposal.changes).collect()
     }
 }
 
@@ -52,12 +42,7 @@ fn add<'l, 'a>(all: &'l mut Vec<Proposal<'a>>, changes: Vec<SuggestedChange>) ->
     );
     let (index, changes) = merged.unwrap_or((all.len(), changes));
     if index == all.len() {
-        all.push(Proposal {
-            changes: Vec::new(),
-            cures_long_work: false,
-            rows: Vec::new(),
-            keeps_lock: None,
-        });
+        all.push(Proposal { changes: Vec::new(), rows: Vec::new() });
     }
     all[index].changes = changes;
     &mut all[index]
