@@ -1,6 +1,6 @@
 //! `leaderelection` of Kubernetes' `client-go`.
 
-use super::option::{FLAG, TIME, conflict, millis};
+use super::option::{FLAG, TIME, conflict};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
@@ -26,8 +26,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: &[],
     convert,
-    code,
-    for_long_work: "the lease is renewed as long as the leader runs",
     warnings,
     not_modelled: &[
         "a process keeps its identity from one election to the next; in the model, each acquire has a new one",
@@ -36,15 +34,6 @@ pub(super) const PRESET: Preset = Preset {
         "the library only cancels a context; with `stops-leading`, the model stops your work at once",
     ],
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    let value = match option {
-        "stops-leading" => return Some("OnStoppedLeading: func() { os.Exit(1) }".to_owned()),
-        "ReleaseOnCancel" => options.flag(option).to_string(),
-        _ => format!("{}*time.Millisecond", millis(options.span(option))),
-    };
-    Some(format!("leaderelection.LeaderElectionConfig{{{option}: {value}}}"))
-}
 
 /// The lease that rivals count. The library stores it in `LeaseDurationSeconds`.
 fn stored_lease(options: &Settings) -> Span {

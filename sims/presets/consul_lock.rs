@@ -1,7 +1,7 @@
 //! `api.Lock` of Consul's Go client.
 
 use super::etcd_mutex::MEMBERS;
-use super::option::{FLAG, TIME, conflict, millis};
+use super::option::{FLAG, TIME, conflict};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, Settings, Span};
 
@@ -42,8 +42,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: &[],
     convert,
-    code,
-    for_long_work: "the session is renewed as long as the process runs",
     warnings,
     not_modelled: &[
         "`Unlock` returns no error if the lock was lost; here the owner is told",
@@ -56,29 +54,6 @@ const BEHAVIOR: PresetOption = option! {
     "Behavior" = "release", SettingKind::Word(&[("release", "the key stays"), ("delete", "the key is deleted")])
         => "behavior = Behavior"
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    let value = match option {
-        "SessionTTL" => format!("\"{}ms\"", millis(options.span(option))),
-        "LockDelay" | "MonitorRetryTime" => format!("{}*time.Millisecond", millis(options.span(option))),
-        "MonitorRetries" => options.number(option).to_string(),
-        "Behavior" => return Some(format!("api.SessionEntry{{Behavior: \"{}\"}}", options.word(option))),
-        "NodeChecks" if !options.flag(option) => return Some(session_without_checks(options)),
-        _ => return None,
-    };
-    Some(format!("api.LockOptions{{{option}: {value}}}"))
-}
-
-/// The code for a session that only its TTL ends, not the health check of its node.
-fn session_without_checks(options: &Settings) -> String {
-    let ttl = millis(options.span("SessionTTL"));
-    format!(
-        "// a session without the node's health check: NodeChecks = false\n\
-         id, _, err := client.Session().CreateNoChecks(entry, nil)\n\
-         go client.Session().RenewPeriodic(\"{ttl}ms\", id, nil, done)\n\
-         api.LockOptions{{Session: id}}"
-    )
-}
 
 /// Whether a failure of the program's machine ends the session before its TTL does.
 fn has_node_check(options: &Settings) -> bool {

@@ -1,7 +1,7 @@
 //! `InterProcessMutex` and `LeaderLatch` of Apache Curator.
 
 use super::etcd_mutex::MEMBERS;
-use super::option::{TIME, as_timeout, conflict, millis};
+use super::option::{TIME, as_timeout, conflict};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, SettingKind, Settings, Span};
 
@@ -30,8 +30,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: &[],
     convert,
-    code,
-    for_long_work: "the session is kept alive as long as the process runs",
     warnings,
     not_modelled: &[
         "`release` returns without an error although the lock was lost, and `isAcquiredInThisProcess` says that it is \
@@ -70,23 +68,6 @@ const STOPS_AT: PresetOption = option! {
         ("SUSPENDED", "it stops its work at the state SUSPENDED"),
     ]) => "stop-at"
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    let time = |option: &str| millis(options.span(option));
-    Some(match option {
-        "sessionTimeoutMs" | "connectionTimeoutMs" => {
-            format!("CuratorFrameworkFactory.builder().{option}({})", time(option))
-        }
-        "stops-at" if options.word(option) != "never" => format!(
-            "client.getConnectionStateListenable().addListener((c, state) -> {{ if (state == ConnectionState.{}) \
-             stopWork(); }});",
-            options.word(option)
-        ),
-        "tickTime" => format!("# zoo.cfg\ntickTime={}", time(option)),
-        "syncLimit" => format!("# zoo.cfg\nsyncLimit={}", options.number(option)),
-        _ => return None,
-    })
-}
 
 /// The session time-out on which client and servers agree.
 fn negotiated(options: &Settings) -> Span {

@@ -1,7 +1,7 @@
 //! Libraries whose lock belongs to a session or a transaction of the database.
 
 use super::database::{POOLER, REPLICATION, on_database};
-use super::option::{FLAG, TIME, millis, seconds};
+use super::option::{FLAG, TIME};
 use crate::data_sheet::declare::{LEASE, TIMEOUT};
 use fencepost_model::{MappedSettings, Preset, PresetOption, SettingValue, Settings, Span};
 
@@ -65,8 +65,6 @@ pub(super) const ADVISORY: Preset = Preset {
         ];
         Ok(on_postgres("postgres-advisory", options, settings))
     },
-    code,
-    for_long_work: NO_LEASE,
     warnings: |options| {
         let mut all = warnings(options);
         if options.word("pooler") == "transaction" && !options.flag("xact") {
@@ -100,8 +98,6 @@ pub(super) const PYMYSQLLOCK: Preset = Preset {
         ];
         Ok(on_database("mysql-get-lock", options, settings))
     },
-    code,
-    for_long_work: NO_LEASE,
     warnings,
     not_modelled: &["a ping and the release may use the connection at the same time, and then fail"],
 };
@@ -116,8 +112,6 @@ pub(super) const QUARTZ: Preset = Preset {
         let timeout = options.span(IDLE_IN_TRANSACTION.spec.name);
         Ok(on_postgres("sql-for-update", options, vec![("idle-timeout", timeout.into())]))
     },
-    code,
-    for_long_work: NO_LEASE,
     warnings: |options| {
         let scope = "Quartz holds this lock only while it updates its own tables, not while your job runs";
         [vec![scope.to_owned()], warnings(options)].concat()
@@ -128,9 +122,6 @@ pub(super) const QUARTZ: Preset = Preset {
     ],
 };
 
-const NO_LEASE: &str = "the lock has no lease, but its connection must not be idle for too long. A longer idle time-out \
-                        helps too, but only if the server and every proxy before it are yours to configure";
-
 fn warnings(_: &Settings) -> Vec<String> {
     vec![
         "the lock does not protect work outside the lock's own connection. Statements on that connection fail when the \
@@ -140,21 +131,4 @@ fn warnings(_: &Settings) -> Vec<String> {
          session: over 2 hours by default"
             .to_owned(),
     ]
-}
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    Some(match option {
-        "xact" if options.flag(option) => "BEGIN; SELECT pg_advisory_xact_lock(42);".to_owned(),
-        "xact" => "SELECT pg_advisory_lock(42);".to_owned(),
-        "refresh_interval_secs" => format!("lock.acquire({option}={})", seconds(options.span(option))),
-        "keep-alive" => {
-            let every = options.span(option);
-            format!("SELECT 1;  -- on the lock's connection, every {every}: keep-alive = \"{every}\"")
-        }
-        "wait_timeout" | "tcp_keepalives_idle" | "tcp_keepalives_interval" => {
-            format!("SET {option} = {};", millis(options.span(option)).div_ceil(1_000))
-        }
-        _ if option.starts_with("idle_") => format!("SET {option} = {};", millis(options.span(option))),
-        _ => return None,
-    })
 }

@@ -30,16 +30,6 @@ pub(super) const SERVERS: PresetOption = option! {
             many `nodes`"
 };
 
-/// The lines of `redis.conf` that set a deployment option.
-pub(super) fn deployment_code(options: &Settings, option: &str) -> Option<String> {
-    let lines = match options.word("persistence") {
-        "aof-always" => "appendfsync always",
-        "aof-everysec" => "appendfsync everysec",
-        _ => return None,
-    };
-    (option == "persistence").then(|| format!("# redis.conf\nappendonly yes\n{lines}"))
-}
-
 /// Maps the settings to the lock `redis`, or to `redis-failover` if the server has replicas.
 pub(super) fn deployed(
     options: &Settings,

@@ -1,6 +1,6 @@
 //! `AmazonDynamoDBLockClient` of AWS Labs.
 
-use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, millis, time_if_set};
+use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, time_if_set};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
 const BACKGROUND: &str = "createHeartbeatBackgroundThread";
@@ -28,8 +28,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: &[],
     convert,
-    code,
-    for_long_work: "keep `createHeartbeatBackgroundThread` on",
     warnings,
     not_modelled: &[
         "the AWS SDK sends a failed request again; that cannot help a heartbeat whose answer was lost",
@@ -40,28 +38,6 @@ pub(super) const PRESET: Preset = Preset {
         "one thread sends the heartbeats of all locks, so a slow one delays the others",
     ],
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    if option == BACKGROUND {
-        return Some(format!(".withCreateHeartbeatBackgroundThread({})", options.flag(option)));
-    }
-    let of = |option| millis(options.span(option));
-    let call = match option {
-        // Set the lease duration and the heartbeat period together, because the builder has one time unit for
-        // both.
-        "leaseDuration" | "heartbeatPeriod" => {
-            format!(
-                ".withLeaseDuration({}L).withHeartbeatPeriod({}L)",
-                of("leaseDuration"),
-                of("heartbeatPeriod")
-            )
-        }
-        "refreshPeriod" => format!(".withRefreshPeriod({}L)", of(option)),
-        SAFE_TIME => format!(".withSessionMonitor({}L, Optional.of(stopWork))", of(option)),
-        _ => return Some(format!(".socketTimeout(Duration.ofMillis({}))", of(option))),
-    };
-    Some(format!(".withTimeUnit(MILLISECONDS){call}"))
-}
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let at_least_1ms = |option| options.span(option).max(Span::from_millis(1));

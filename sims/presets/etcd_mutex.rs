@@ -1,6 +1,6 @@
 //! `concurrency.Mutex` and `concurrency.Election` of etcd's Go client.
 
-use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, millis, time_if_set};
+use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, time_if_set};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span};
 
@@ -30,8 +30,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: &[],
     convert,
-    code,
-    for_long_work: "the session is kept alive as long as the process runs",
     warnings,
     not_modelled: &[
         "after an acquire without an answer, the library returns an error and the key stays as long as the session; \
@@ -77,18 +75,6 @@ pub(super) const MEMBERS: PresetOption = option! {
     /// not an option of the library: number of servers in the cluster
     "members" = 3, number(1, 9) => "members"
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    let time = |option: &str| millis(options.span(option));
-    Some(match option {
-        "WithTTL" => format!("concurrency.NewSession(client, concurrency.WithTTL({}))", time(option) / 1_000),
-        "DialKeepAliveTime" | "DialKeepAliveTimeout" => {
-            format!("clientv3.Config{{{option}: {}*time.Millisecond}}", time(option))
-        }
-        "election-timeout" => format!("etcd --election-timeout={}", time(option)),
-        _ => return None,
-    })
-}
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     const SECOND: u64 = Span::from_secs(1).0;

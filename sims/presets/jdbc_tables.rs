@@ -1,7 +1,7 @@
 //! The lock tables of ShedLock and of Spring Integration.
 
 use super::database::{REPLICATION, on_database};
-use super::option::{FLAG, TIME, conflict, millis, polls_every};
+use super::option::{FLAG, TIME, conflict, polls_every};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, SettingValue, Settings, Span};
 
 pub(super) const SHEDLOCK: Preset = Preset {
@@ -26,16 +26,6 @@ pub(super) const SHEDLOCK: Preset = Preset {
     },
     older_defaults: &[],
     convert: shedlock,
-    code: |options, option| match option {
-        "lockAtMostFor" => Some(format!(
-            "@SchedulerLock(name = \"orders\", lockAtMostFor = \"{}s\")",
-            millis(options.span(option)).div_ceil(1_000)
-        )),
-        "usingDbTime" => Some("JdbcTemplateLockProvider.Configuration.builder().usingDbTime()".to_owned()),
-        "KeepAliveLockProvider" => Some("new KeepAliveLockProvider(provider, scheduler)".to_owned()),
-        _ => None,
-    },
-    for_long_work: "make `lockAtMostFor` much longer than the task ever takes, or use `KeepAliveLockProvider`",
     warnings: |options| match options.flag("usingDbTime") {
         true if options.flag("KeepAliveLockProvider") => vec![RENEWAL_BY_CLIENT_CLOCK.to_owned()],
         true => Vec::new(),
@@ -74,12 +64,6 @@ pub(super) const SPRING: Preset = Preset {
         ];
         lease(options, "timeToLive", options.span("idleBetweenTries"), settings)
     },
-    code: |options, option| {
-        let ttl = millis(options.span("timeToLive"));
-        (option == "timeToLive")
-            .then(|| format!("new JdbcLockRegistry(repository, Duration.ofMillis({ttl}))"))
-    },
-    for_long_work: "call `renewLock` from the thread that holds the lock, well before the lease ends",
     warnings: |_| vec![CLIENT_CLOCKS.to_owned()],
     not_modelled: &[
         "the library sends its `UPDATE` and `INSERT` in one transaction, so a client that is paused before the commit \

@@ -1,6 +1,6 @@
 //! Lock files: `FileLock` of Python's filelock, and `Lockfile` of nightlyone/lockfile for Go.
 
-use super::option::{TIME, polls_every, seconds};
+use super::option::{TIME, polls_every};
 use crate::data_sheet::declare::SettingType;
 use crate::stores::files::Mount;
 use fencepost_model::{MappedSettings, Preset, PresetOption, Settings, Span};
@@ -25,11 +25,6 @@ pub(super) const FILELOCK: Preset = Preset {
         mapped.settings.extend(polls_every(options.span("poll_interval")));
         Ok(mapped)
     },
-    code: |options, option| {
-        (option == "poll_interval")
-            .then(|| format!("lock.acquire(poll_interval={})", seconds(options.span(option))))
-    },
-    for_long_work: "the lock lasts as long as the process runs",
     warnings: |options| {
         let warning =
             "if the holder's machine dies, NFS keeps the lock for its lease time (`ttl`, 90 s on Linux)";

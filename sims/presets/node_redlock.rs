@@ -1,9 +1,7 @@
 //! `Redlock` of node-redlock, the package `redlock`.
 
-use super::deployment::{
-    PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, deployment_code, on_independent_servers,
-};
-use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set, version};
+use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, on_independent_servers};
+use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, time_if_set, version};
 use super::{AFTER_UNKNOWN, DATA_CUT_OFF};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span, VERSION};
@@ -46,8 +44,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: &[],
     convert,
-    code,
-    for_long_work: "do the work in `redlock.using(…)`, which keeps extending the lock",
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
@@ -76,28 +72,6 @@ const LIBRARY_VERSION: PresetOption = version(
 const PRECISION: Span = Span::from_millis(2);
 /// Minimum difference between `duration` and `automaticExtensionThreshold`.
 const MARGIN: Span = Span::from_millis(100);
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    let duration = millis(options.span("duration"));
-    let constructor = |value| format!("const redlock = new Redlock([client], {{ {option}: {value} }});");
-    Some(match option {
-        "duration" | "using" if options.flag("using") => {
-            format!("await redlock.using([\"orders\"], {duration}, async (signal) => {{ /* the work */ }});")
-        }
-        "duration" if options.word(VERSION) == "4" => {
-            format!("const lock = await redlock.lock(\"orders\", {duration});")
-        }
-        "duration" | "using" => format!("const lock = await redlock.acquire([\"orders\"], {duration});"),
-        "automaticExtensionThreshold" | "retryDelay" | "retryJitter" => {
-            constructor(millis(options.span(option)))
-        }
-        "retryCount" => constructor(options.number(option)),
-        "commandTimeout" => {
-            format!("const client = new Redis({{ commandTimeout: {} }});", millis(options.span(option)))
-        }
-        _ => return deployment_code(options, option),
-    })
-}
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let duration = options.span("duration");

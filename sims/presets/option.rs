@@ -70,20 +70,6 @@ pub(super) fn time_if_set(options: &Settings, name: &str) -> Option<Span> {
     Some(options.span(name)).filter(|span| *span > Span::ZERO)
 }
 
-/// Formats a duration in seconds for a code snippet: `30` or `0.5`.
-pub(super) fn seconds(span: Span) -> String {
-    let millis = millis(span);
-    match millis % 1_000 {
-        0 => (millis / 1_000).to_string(),
-        part => format!("{}.{}", millis / 1_000, format!("{part:03}").trim_end_matches('0')),
-    }
-}
-
-/// Converts a duration to whole milliseconds for a code snippet.
-pub(super) fn millis(span: Span) -> u64 {
-    span.0.div_ceil(1_000_000)
-}
-
 pub(super) fn conflict(
     option: &'static str,
     why: impl Into<String>,

@@ -1,10 +1,10 @@
 //! `redis_lock.Lock` of python-redis-lock.
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
-use super::option::{FLAG, TIME, conflict, seconds, time_if_set};
+use super::option::{FLAG, TIME, conflict, time_if_set};
 use super::redis_py::{
-    BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, client_code,
-    expiry_warning, retries_hint, with_expiry, without_expiry,
+    BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, expiry_warning,
+    retries_hint, with_expiry, without_expiry,
 };
 use super::{AFTER_UNKNOWN, DATA_CUT_OFF, OWN_KEY};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
@@ -37,8 +37,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: OLDER_CLIENTS,
     convert,
-    code,
-    for_long_work: "`auto_renewal = true` renews the lock while it is held, until the first error of the connection",
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
@@ -53,15 +51,6 @@ pub(super) const PRESET: Preset = Preset {
         DATA_CUT_OFF,
     ],
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    if !matches!(option, "expire" | "auto_renewal") {
-        return client_code(options, option);
-    }
-    let expire = time_if_set(options, "expire").map_or("None".to_owned(), seconds);
-    let renewal = if options.flag("auto_renewal") { ", auto_renewal=True" } else { "" };
-    Some(format!("lock = redis_lock.Lock(client, \"orders\", expire={expire}{renewal})"))
-}
 
 fn warnings(options: &Settings) -> Vec<String> {
     let ends = "the thread of `auto_renewal` ends at the first command that the client gives up, and tells nobody: \

@@ -1,7 +1,7 @@
 //! `redis.lock.Lock` of redis-py.
 
-use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
-use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, polls_every, seconds, time_if_set, version};
+use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
+use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, polls_every, time_if_set, version};
 use super::{AFTER_UNKNOWN, DATA_CUT_OFF, OWN_KEY};
 use crate::data_sheet::declare::number;
 use fencepost_model::{
@@ -38,8 +38,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: OLDER_CLIENTS,
     convert,
-    code,
-    for_long_work: "redis-py does not renew the lease: call `lock.reacquire()` from your work before `timeout` ends",
     warnings: |options| expiry_warning(options, "timeout", "client.lock(\"orders\", timeout=60)"),
     not_modelled: &[
         AFTER_UNKNOWN,
@@ -50,32 +48,6 @@ pub(super) const PRESET: Preset = Preset {
         DATA_CUT_OFF,
     ],
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    match option {
-        "timeout" | "sleep" | "blocking_timeout" => {
-            let value = time_if_set(options, option).map_or("None".to_owned(), seconds);
-            Some(format!("lock = client.lock(\"orders\", {option}={value})"))
-        }
-        _ => client_code(options, option),
-    }
-}
-
-/// The line of Python that sets an option of the redis-py client.
-pub(super) fn client_code(options: &Settings, option: &str) -> Option<String> {
-    match option {
-        "socket_timeout" => {
-            let value = time_if_set(options, option).map_or("None".to_owned(), seconds);
-            Some(format!("client = redis.Redis(socket_timeout={value})"))
-        }
-        "retries" | "base" | "cap" => {
-            let (base, cap) = (seconds(options.span("base")), seconds(options.span("cap")));
-            let backoff = format!("ExponentialWithJitterBackoff(base={base}, cap={cap})");
-            Some(format!("client = redis.Redis(retry=Retry({backoff}, {}))", options.number("retries")))
-        }
-        _ => deployment_code(options, option),
-    }
-}
 
 pub(super) const CLIENT_VERSION: PresetOption = version(
     &[

@@ -1,8 +1,8 @@
 //! `RLock` of Redisson, as `RedissonClient.getLock` gives it.
 
 use super::AFTER_UNKNOWN;
-use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed, deployment_code};
-use super::option::{FLAG, NO_TIMEOUT, TIME, as_timeout, millis, time_if_set, version};
+use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
+use super::option::{FLAG, NO_TIMEOUT, TIME, as_timeout, time_if_set, version};
 use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, Settings, Span, VERSION,
@@ -46,9 +46,6 @@ pub(super) const PRESET: Preset = Preset {
         OlderDefaults { version: "3.0", defaults: RETRIES_BEFORE_3_48 },
     ],
     convert,
-    code,
-    for_long_work: "call `lock()` or `tryLock()` without a lease time: then the watchdog renews the lock during the \
-                    work",
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
@@ -77,27 +74,6 @@ const LIBRARY_VERSION: PresetOption = version(
     || "3.48".into(),
     "the defaults of `retryAttempts` and `retryInterval`; before 3.44 failed-renewal = \"stop\"",
 );
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    let time = |method: &str| format!("config.{method}({});", millis(options.span(option)));
-    Some(match option {
-        "lockWatchdogTimeout" => time("setLockWatchdogTimeout"),
-        "slavesSyncTimeout" => time("setSlavesSyncTimeout"),
-        "leaseTime" if options.span(option) == Span::ZERO => "lock.lock();".to_owned(),
-        "leaseTime" => format!("lock.lock({}, TimeUnit.MILLISECONDS);", millis(options.span(option))),
-        "timeout" => time("useSingleServer().setTimeout"),
-        "retryAttempts" => {
-            format!("config.useSingleServer().setRetryAttempts({});", options.number(option))
-        }
-        "retryDelay" => {
-            let delay = millis(options.span(option));
-            let strategy = format!("new ConstantDelay(Duration.ofMillis({delay}))");
-            format!("config.useSingleServer().setRetryDelay({strategy});")
-        }
-        "retryInterval" => time("useSingleServer().setRetryInterval"),
-        _ => return deployment_code(options, option),
-    })
-}
 
 fn warnings(options: &Settings) -> Vec<String> {
     let ends = "before 3.44 the watchdog stops after its first failed renewal, without an error: use a newer version";

@@ -1,9 +1,7 @@
 //! `Mutex` of redsync.
 
-use super::deployment::{
-    PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, deployment_code, on_independent_servers,
-};
-use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, millis, time_if_set};
+use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, on_independent_servers};
+use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, time_if_set};
 use super::{AFTER_UNKNOWN, DATA_CUT_OFF};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
@@ -39,8 +37,6 @@ pub(super) const PRESET: Preset = Preset {
     },
     older_defaults: &[],
     convert,
-    code,
-    for_long_work: "redsync does not renew the lease: call `mutex.ExtendContext` from your work before `mutex.Until()`",
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
@@ -51,26 +47,6 @@ pub(super) const PRESET: Preset = Preset {
         DATA_CUT_OFF,
     ],
 };
-
-fn code(options: &Settings, option: &str) -> Option<String> {
-    let client =
-        |value: String| Some(format!("client := redis.NewClient(&redis.Options{{{option}: {value}}})"));
-    let value = match option {
-        "WithExpiry" | "WithRetryDelay" => format!("{}*time.Millisecond", millis(options.span(option))),
-        "WithTries" => options.number(option).to_string(),
-        "WithDriftFactor" | "WithTimeoutFactor" => {
-            let factor = format!("0.{:06}", options.number(option));
-            factor.trim_end_matches('0').to_owned()
-        }
-        "ContextTimeoutEnabled" => return client(options.flag(option).to_string()),
-        "ReadTimeout" => {
-            let time = time_if_set(options, option).map(|time| format!("{}*time.Millisecond", millis(time)));
-            return client(time.unwrap_or_else(|| "-1".to_owned()));
-        }
-        _ => return deployment_code(options, option),
-    };
-    Some(format!("mutex := rs.NewMutex(\"orders\", redsync.{option}({value}))"))
-}
 
 /// The time for which go-redis waits for a server that does not answer.
 fn silent_for(options: &Settings) -> Span {

@@ -15,8 +15,6 @@ pub(super) const PRESET: Preset = Preset {
         settings.push(("clean-up", false.into()));
         Ok(on_database("sql-row", options, settings))
     },
-    code: |_, _| None,
-    for_long_work: "the row stays until it is deleted",
     warnings: |_| vec!["the row of a killed process stays until somebody runs `yoyo break-lock`".to_owned()],
     not_modelled: &[
         "the library sends its `INSERT` and the commit separately, so a pause between them keeps others waiting",

@@ -93,27 +93,3 @@ fn a_watchdog_renews_after_a_third() {
     assert_eq!(mapped.lock, "redis-failover");
     assert!(mapped.settings.contains(&("wait", SettingValue::Number(1))));
 }
-
-/// Suggested code gives durations in each library's own unit, so that it can be pasted unchanged.
-#[test]
-fn a_change_is_shown_as_code_of_the_library() {
-    let fifty = Span::from_secs(50);
-    for (preset, option, value, code) in [
-        ("redis-py", "timeout", Span::from_millis(500), "lock = client.lock(\"orders\", timeout=0.5)"),
-        ("python-redis-lock", "expire", fifty, "lock = redis_lock.Lock(client, \"orders\", expire=50)"),
-        ("redisson-rlock", "lockWatchdogTimeout", fifty, "config.setLockWatchdogTimeout(50000);"),
-        ("redisson-rlock", "leaseTime", Span::ZERO, "lock.lock();"),
-        (
-            "redsync",
-            "WithExpiry",
-            fifty,
-            "mutex := rs.NewMutex(\"orders\", redsync.WithExpiry(50000*time.Millisecond))",
-        ),
-        ("node-redlock", "duration", fifty, "const lock = await redlock.acquire([\"orders\"], 50000);"),
-    ] {
-        let preset = ALL.iter().find(|known| known.name == preset).expect("the preset exists");
-        let mut options = defaults(preset);
-        options.set(option, SettingValue::Span(value));
-        assert_eq!((preset.code)(&options, option).as_deref(), Some(code));
-    }
-}

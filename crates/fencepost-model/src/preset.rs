@@ -19,11 +19,6 @@ pub struct Preset {
     pub older_defaults: &'static [OlderDefaults],
     /// Converts a complete set of options to a lock and its settings.
     pub convert: fn(&Settings) -> Result<MappedSettings, OptionConflict>,
-    /// Returns a line of code or configuration that sets `option` to its value in `options`. `None` if users
-    /// are not expected to change the option.
-    pub code: fn(options: &Settings, option: &str) -> Option<String>,
-    /// How the library keeps a lock for work that takes longer than its lease.
-    pub for_long_work: &'static str,
     /// Problems that these options cause in any environment, and what to write instead; one
     /// sentence each.
     pub warnings: fn(&Settings) -> Vec<String>,

@@ -59,8 +59,6 @@ const LIBRARY: Preset = Preset {
         Ok(MappedSettings { lock: "redis", settings: vec![("ttl", ttl), ("drift-allowance", drift)] })
     },
     older_defaults: &[],
-    code: |_, _| None,
-    for_long_work: "",
     warnings: |_| Vec::new(),
     not_modelled: &[],
 };
