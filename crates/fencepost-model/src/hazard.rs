@@ -48,18 +48,15 @@ impl fmt::Display for Hazard {
 pub struct Tolerance {
     pub hazard: Hazard,
     pub limit: ToleratedAmount,
-    /// The calculation with its numbers, such as `ttl 30s − renewal every 10s`.
-    pub arithmetic: String,
     /// How much more the lock may tolerate in practice than its formula guarantees, for example because
     /// waiters only poll at intervals.
     pub uncounted: Span,
 }
 
 impl Tolerance {
-    /// Creates a tolerance that the formula gives exactly, with no extra margin. `why` explains the
-    /// calculation.
-    pub fn exact(hazard: Hazard, limit: ToleratedAmount, why: &str) -> Tolerance {
-        Tolerance { hazard, limit, arithmetic: why.to_owned(), uncounted: Span::ZERO }
+    /// Creates a tolerance that the formula gives exactly, with no extra margin.
+    pub fn exact(hazard: Hazard, limit: ToleratedAmount) -> Tolerance {
+        Tolerance { hazard, limit, uncounted: Span::ZERO }
     }
 }
 

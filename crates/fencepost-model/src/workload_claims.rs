@@ -137,17 +137,15 @@ impl Descriptor {
         } else if gate != Gate::None && self.is_safe_at_any_timing(&context.context) {
             for tolerance in tolerances.iter_mut().filter(|tolerance| depends_on_gate(tolerance)) {
                 tolerance.limit = ToleratedAmount::Everything;
-                tolerance.arithmetic = format!("gate {}: what comes too late is refused", gate.word());
             }
         }
         if workload.provider.is_some_and(|gate| gate != Gate::OncePerKey) {
             tolerances.retain(|it| it.hazard == Hazard::Death || it.limit == ToleratedAmount::Nothing);
         }
+        // An owner that commits after its release needs no fault to do harm.
         if workload.commit == Commit::AfterRelease && !orders_updates(gate) {
             for tolerance in tolerances.iter_mut().filter(|tolerance| tolerance.hazard != Hazard::Death) {
                 tolerance.limit = ToleratedAmount::Nothing;
-                tolerance.arithmetic =
-                    "nothing has to go wrong: the owner commits when it has released the lock".to_owned();
             }
         }
         tolerances

@@ -37,7 +37,6 @@ fn of_sessions(settings: &ConsulSettings, inputs: &ToleranceContext<'_>) -> Vec<
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut pause.limit {
             let skipped = settings.critical_interval() + inputs.round_trip.saturating_mul(2);
             *limit = limit.saturating_sub(skipped);
-            pause.arithmetic += &format!(" − {skipped} for a skipped renewal");
             pause.uncounted += skipped;
         }
     }
@@ -65,7 +64,7 @@ fn of_sessions(settings: &ConsulSettings, inputs: &ToleranceContext<'_>) -> Vec<
     for tolerance in tolerances.iter_mut().filter(|tolerance| tolerance.hazard != Hazard::Death) {
         tolerance.uncounted += retry;
     }
-    delay_takeover(&mut tolerances, retry, "the next attempt");
+    delay_takeover(&mut tolerances, retry);
     tolerances
 }
 

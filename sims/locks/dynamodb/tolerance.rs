@@ -13,21 +13,16 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let mut tolerances = timing(&settings, inputs).tolerances_without_wall_clocks();
     for tolerance in tolerances.iter_mut().filter(|it| it.limit != ToleratedAmount::Everything) {
         tolerance.uncounted += poll + settings.takeover_wait().saturating_sub(settings.validity());
-        (tolerance.limit, tolerance.arithmetic) = match tolerance.hazard {
-            Hazard::LostReply => (
-                ToleratedAmount::UpTo(Quantity::Times(0)),
-                "the holder misses the new version of its item, so all later heartbeats fail".to_owned(),
-            ),
-            Hazard::Unreachable if answered < tolerance.limit => (
-                answered,
-                format!("if a heartbeat is not answered within {timeout}, all later ones may fail"),
-            ),
+        tolerance.limit = match tolerance.hazard {
+            // The holder misses the new version of its item, so all later heartbeats fail.
+            Hazard::LostReply => ToleratedAmount::UpTo(Quantity::Times(0)),
+            // The same may happen if a heartbeat is not answered in time.
+            Hazard::Unreachable if answered < tolerance.limit => answered,
             Hazard::Death => {
                 let late =
                     (poll + inputs.round_trip.saturating_mul(3)).saturating_mul(2) + Span::from_millis(50);
                 tolerance.uncounted = late;
-                let arithmetic = format!("ttl {} + two polls after {poll} each", settings.ttl);
-                (up_to(settings.takeover_wait() + late), arithmetic)
+                up_to(settings.takeover_wait() + late)
             }
             _ => continue,
         };

@@ -33,7 +33,6 @@ fn limit_pause(tolerances: &mut [Tolerance], endless_work: &LeaseTiming) {
     for pause in tolerances {
         if let Some(in_new_session) = limit_of(pause).filter(|limit| *limit > least) {
             pause.limit = worst.limit;
-            pause.arithmetic = format!("{}, in the session of an earlier tenure", worst.arithmetic);
             // A search that strikes only the first tenure finds the larger limit.
             pause.uncounted += in_new_session.saturating_sub(least);
         }
@@ -47,7 +46,6 @@ fn limit_failover(tolerances: &mut [Tolerance], ttl: Span) {
     let limited = Tolerance {
         hazard: Hazard::Failover,
         limit: unreachable.limit,
-        arithmetic: "as for `unreachable`, because the client goes on waiting for a dead server".to_owned(),
         // The new leader counts the lease anew.
         uncounted: unreachable.uncounted + ttl,
     };

@@ -7,50 +7,37 @@ use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, Toler
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = KubernetesSettings::of(inputs.context.settings);
     let (_, poll) = settings.poll();
-    let everything = |why: &str| (ToleratedAmount::Everything, why.to_owned());
     let mut tolerances = timing(&settings, inputs).tolerances();
     for tolerance in &mut tolerances {
         tolerance.uncounted += poll;
         match tolerance.hazard {
-            Hazard::ClockStep => {
-                (tolerance.limit, tolerance.arithmetic) =
-                    everything("candidates count from when they saw a change, by their monotonic clocks");
-            }
+            // Candidates count from when they saw a change, by their monotonic clocks.
+            Hazard::ClockStep => tolerance.limit = ToleratedAmount::Everything,
             Hazard::Unreachable | Hazard::LostReply
                 if !settings.stops_at_once() && tolerance.limit != ToleratedAmount::Everything =>
             {
                 let limit = limit_within_renew_deadline(&settings, tolerance.hazard);
-                if limit < tolerance.limit {
-                    tolerance.limit = limit;
-                    tolerance.arithmetic = format!(
-                        "a renewal has to succeed within the renew deadline {}",
-                        settings.renew_deadline
-                    );
-                }
+                tolerance.limit = tolerance.limit.min(limit);
             }
             Hazard::Drift => {
                 // A candidate with a fast clock must not take over before the holder's renew deadline.
                 let (ttl, deadline) = (settings.ttl, settings.renew_deadline);
                 let ppm = u128::from(ttl.saturating_sub(deadline).0) * 1_000_000 / u128::from(ttl.0.max(1));
                 let limit = ToleratedAmount::UpTo(Quantity::Ppm(ppm as u64));
-                if limit < tolerance.limit {
-                    tolerance.limit = limit;
-                    tolerance.arithmetic = format!("(ttl {ttl} − renew deadline {deadline}) / ttl");
-                }
+                tolerance.limit = tolerance.limit.min(limit);
             }
             Hazard::Death => {
                 // Allow two poll intervals: one to see the last update, and one to notice the expiry.
                 let late =
                     poll.saturating_mul(2) + inputs.round_trip.saturating_mul(8) + Span::from_millis(200);
                 tolerance.limit = ToleratedAmount::UpTo(Quantity::Span(settings.ttl + late));
-                tolerance.arithmetic = format!("ttl {} + two attempts after {poll} each", settings.ttl);
                 tolerance.uncounted = late;
             }
             _ => {}
         }
     }
-    let (limit, arithmetic) = everything("a majority has every lease");
-    tolerances.push(Tolerance { hazard: Hazard::Failover, limit, arithmetic, uncounted: Span::ZERO });
+    // A majority has every lease.
+    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Everything));
     tolerances
 }
 

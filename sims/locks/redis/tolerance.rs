@@ -52,13 +52,11 @@ pub(crate) fn lease(settings: &RedisSettings, inputs: &ToleranceContext<'_>) -> 
 
 /// Whether the lock survives a restart of its only server.
 fn restart(persistence: Persistence, lease: &LeaseTiming) -> Tolerance {
-    let why = match persistence {
-        Persistence::None => "persistence none: a server that starts again has lost the key",
-        Persistence::AofEverySecond => {
-            "persistence aof-everysec: a power cut loses what was set within the last second"
+    match persistence {
+        // The server forgets the key, or in a power cut what was set within the last second.
+        Persistence::None | Persistence::AofEverySecond => {
+            Tolerance::exact(Hazard::Failover, ToleratedAmount::Nothing)
         }
-        Persistence::AofAlways => return lease.downtime(),
-    };
-    let (hazard, limit) = (Hazard::Failover, ToleratedAmount::Nothing);
-    Tolerance::exact(hazard, limit, why)
+        Persistence::AofAlways => lease.downtime(),
+    }
 }

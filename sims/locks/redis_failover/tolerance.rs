@@ -8,12 +8,6 @@ use fencepost_model::{Hazard, Tolerance, ToleranceContext, ToleratedAmount};
 /// Returns the same tolerances as for a single Redis, except that any failover can break the lock.
 pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let settings = FailoverSettings::of(inputs.context.settings);
-    let why = match settings.replicas.required_copies() {
-        None => "replication is asynchronous: a replica that has not the key yet may be promoted",
-        Some(_) => {
-            "`WAIT` counts copies and does not choose who is promoted: a replica without the key may be"
-        }
-    };
     // With `WAIT`, an answer comes only after a replica has the key, which takes another round trip. If the
     // replica is just connecting, that takes a third.
     let trips = if settings.replicas.required_copies().is_some() { 3 } else { 1 };
@@ -21,6 +15,7 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let renewal_round_trips = lease.renewal_round_trips + trips - 1;
     let lease = LeaseTiming { acquire_round_trips: trips, renewal_round_trips, ..lease };
     let mut tolerances = lease.tolerances();
-    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Nothing, why));
+    // A replica without the key may be promoted. `WAIT` counts copies, and does not choose who is promoted.
+    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Nothing));
     tolerances
 }

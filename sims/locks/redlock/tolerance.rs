@@ -57,48 +57,26 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     // down.
     let downtime = Tolerance { uncounted: Span::LONGEST, ..lease.downtime() };
     let needs_nodes = !settings.has_deadline() && downtime.limit != Everything;
-    let restart = |limit, why| Tolerance::exact(Hazard::Failover, limit, why);
+    let restart = |limit| Tolerance::exact(Hazard::Failover, limit);
     // While a node is down, an acquire may wait for it so long that too little of the lease is left for the work.
     let late_grant = lease.answer_delay_tolerance(settings.ttl).filter(|_| lease.waits_for_silent_server);
-    let unless_late = |why: &'static str| match &late_grant {
-        Some(_) if lease.succeeds_too_late() => restart(
-            UpTo(Quantity::Span(Span::ZERO)),
-            "a node that loses power never answers, and an acquire waits for it until too little of the lease is left",
-        ),
-        Some((limit, arithmetic)) => Tolerance {
-            hazard: Hazard::Failover,
-            limit: UpTo(Quantity::Span(*limit)),
-            arithmetic: format!("an acquire waits for a node that is down: {arithmetic}"),
-            uncounted: Span::LONGEST,
-        },
-        None => restart(Everything, why),
+    let unless_late = match late_grant {
+        Some(_) if lease.succeeds_too_late() => restart(UpTo(Quantity::Span(Span::ZERO))),
+        Some(limit) => Tolerance { uncounted: Span::LONGEST, ..restart(UpTo(Quantity::Span(limit))) },
+        None => restart(Everything),
     };
     tolerances.push(match settings.persistence {
-        _ if settings.replicas > 0 => restart(
-            Nothing,
-            "replication is asynchronous: a promoted replica without the key votes a second time",
-        ),
+        // A promoted replica without the key votes a second time.
+        _ if settings.replicas > 0 => restart(Nothing),
+        // So does a node that has forgotten its vote.
+        NodePersistence::None | NodePersistence::EverySecond => restart(Nothing),
         NodePersistence::Always if needs_nodes => downtime,
-        NodePersistence::Silent if needs_nodes => Tolerance {
-            limit: Nothing,
-            arithmetic: "a node that starts again has lost the key, and cannot renew it".to_owned(),
-            ..downtime
-        },
-        NodePersistence::None => {
-            restart(Nothing, "persistence none: a node that starts again votes a second time")
-        }
-        NodePersistence::EverySecond => {
-            restart(Nothing, "persistence aof-everysec: after a power cut a node may vote a second time")
-        }
-        NodePersistence::Always => {
-            unless_late("persistence aof-always: a node that starts again knows its vote")
-        }
-        NodePersistence::Silent if late_grant.is_some() => {
-            restart(Nothing, "a node that starts again is silent, and an acquire waits too long for it")
-        }
-        NodePersistence::Silent => {
-            restart(Everything, "a node that starts again is silent until its votes are over")
-        }
+        NodePersistence::Always => unless_late,
+        // A node that starts again has lost the key, and cannot renew it.
+        NodePersistence::Silent if needs_nodes => Tolerance { limit: Nothing, ..downtime },
+        // It is silent until its votes are over, and an acquire may wait too long for it.
+        NodePersistence::Silent if late_grant.is_some() => restart(Nothing),
+        NodePersistence::Silent => restart(Everything),
     });
     tolerances
 }

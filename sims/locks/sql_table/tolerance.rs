@@ -26,7 +26,6 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     let syncs = LONGEST_COMMIT.saturating_mul(2 * commits);
     for tolerance in &mut tolerances {
         allow_for_commits(tolerance, syncs, client.ttl);
-        tolerance.arithmetic = tolerance.arithmetic.replace(" key ", " row ");
         if tolerance.hazard == Hazard::ClockStep
             && client.clock == ExpiryClock::Client
             && timing.hold < Span(client.ttl.0 / 50)
@@ -43,14 +42,12 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
 
 fn allow_for_commits(tolerance: &mut Tolerance, syncs: Span, ttl: Span) {
     let ToleratedAmount::UpTo(limit) = &mut tolerance.limit else { return };
-    let sign = if tolerance.hazard == Hazard::Death { '+' } else { '−' };
     match limit {
         Quantity::Span(Span::ZERO) | Quantity::Times(_) => return,
         Quantity::Span(span) if tolerance.hazard == Hazard::Death => *span += syncs,
         Quantity::Span(span) => *span = span.saturating_sub(syncs),
         Quantity::Ppm(ppm) => *ppm = ppm.saturating_sub(syncs.0 * 1_000_000 / ttl.0),
     }
-    tolerance.arithmetic += &format!(" {sign} {syncs} for commits");
     tolerance.uncounted += syncs.saturating_mul(2);
 }
 
@@ -58,24 +55,19 @@ fn allow_for_commits(tolerance: &mut Tolerance, syncs: Span, ttl: Span) {
 /// without one, it is a downtime.
 fn failover(mode: StandbyMode, downtime: Tolerance, pause: &Tolerance) -> Tolerance {
     let needs_renewals = downtime.limit != ToleratedAmount::Everything;
-    let (limit, arithmetic) = match mode {
+    let limit = match mode {
         StandbyMode::None if needs_renewals => return downtime,
-        StandbyMode::None => (downtime.limit, "a committed row survives a restart".to_owned()),
-        StandbyMode::Async => {
-            (ToleratedAmount::Nothing, "the standby may take over before it has the row".to_owned())
-        }
-        StandbyMode::Sync if needs_renewals => (
-            ToleratedAmount::UpTo(Quantity::Span(Span::ZERO)),
-            "the standby has the row, but renewals fail until it takes over, and the owner works on"
-                .to_owned(),
-        ),
-        StandbyMode::Sync => (
-            pause.limit,
-            format!("the standby has the row, but its lag delays the grant: {}", pause.arithmetic),
-        ),
+        // A committed row survives a restart.
+        StandbyMode::None => downtime.limit,
+        // The standby may take over before it has the row.
+        StandbyMode::Async => ToleratedAmount::Nothing,
+        // The standby has the row, but renewals fail until it takes over, and the owner works on.
+        StandbyMode::Sync if needs_renewals => ToleratedAmount::UpTo(Quantity::Span(Span::ZERO)),
+        // The standby has the row, but its lag delays the grant.
+        StandbyMode::Sync => pause.limit,
     };
     // More replication lag than the formula allows may be harmless, depending on how soon the standby takes
     // over.
     let uncounted = if mode == StandbyMode::None { Span::ZERO } else { Span::LONGEST };
-    Tolerance { hazard: Hazard::Failover, limit, arithmetic, uncounted }
+    Tolerance { hazard: Hazard::Failover, limit, uncounted }
 }

@@ -12,7 +12,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         session_tolerances(&timing(&settings, inputs), settings.ttl, Span::ZERO, settings.heartbeat);
     // Taking over from a dead holder can take one `tickTime` longer, because ZooKeeper rounds a session's
     // expiry up to its next tick.
-    delay_takeover(&mut tolerances, settings.heartbeat.saturating_mul(2), "the next tick");
+    // A session ends only at the next tick.
+    delay_takeover(&mut tolerances, settings.heartbeat.saturating_mul(2));
     tolerances
 }
 

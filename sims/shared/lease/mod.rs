@@ -5,7 +5,6 @@ mod renewals;
 
 pub(crate) use renewals::{Outage, Renewals, transmissions};
 
-use crate::shared::failed_renewal::FailedRenewal;
 use fencepost_model::{Hazard, Quantity, Span, Tolerance, ToleranceContext, ToleratedAmount};
 use renewals::handshakes;
 
@@ -115,19 +114,12 @@ impl LeaseTiming {
             _ => return,
         };
         if limit < tolerance.limit {
-            let arithmetic =
-                "a release that is late or repeated deletes the key of the next holder".to_owned();
-            *tolerance = Tolerance { limit, arithmetic, uncounted: Span::LONGEST, ..*tolerance };
+            *tolerance = Tolerance { limit, uncounted: Span::LONGEST, ..*tolerance };
         }
     }
 
     fn with_expiry(&self, ttl: Span) -> Vec<Tolerance> {
-        let tolerance = |hazard, (limit, arithmetic)| Tolerance {
-            hazard,
-            limit,
-            arithmetic,
-            uncounted: self.uncounted(hazard),
-        };
+        let tolerance = |hazard, limit| Tolerance { hazard, limit, uncounted: self.uncounted(hazard) };
         vec![
             tolerance(Hazard::Pause, self.pause_tolerance(ttl)),
             tolerance(Hazard::Unreachable, self.unreachable(ttl)),
@@ -142,8 +134,7 @@ impl LeaseTiming {
     pub fn tolerances_without_wall_clocks(&self) -> Vec<Tolerance> {
         let mut all = self.tolerances();
         for step in all.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::ClockStep) {
-            (step.limit, step.arithmetic) =
-                (ToleratedAmount::Everything, "only monotonic clocks are used".to_owned());
+            step.limit = ToleratedAmount::Everything;
         }
         // The formula for server downtime is only a lower bound. A restarted server starts all leases afresh,
         // so the holder may finish before anyone takes over.
@@ -182,89 +173,57 @@ impl LeaseTiming {
     }
 
     /// The longest time, without faults, from the start of the lease until the owner renews it, finishes or
-    /// stops at its deadline. Also returns the calculation as text for the report.
-    fn longest_unrenewed(&self) -> (Span, String) {
-        let round_trip = self.round_trip;
-        let trips = self.round_trips_of_work();
-        let work = self.longest_work();
-        let hold = if self.hold < Span::LONGEST { self.hold.to_string() } else { "(not given)".to_owned() };
-        let worked = (work, format!("longest hold {hold} − {trips} round trips of {round_trip}"));
-        let renewed = self.renewals.as_ref().map(|Renewals { interval: every, .. }| {
-            let text = match self.renewal_round_trips {
-                1 => format!("renewal every {} − a round trip of {round_trip}", rounded(*every)),
-                trips => format!("renewal every {} − {trips} round trips of {round_trip}", rounded(*every)),
-            };
-            (*every + round_trip.saturating_mul(self.renewal_round_trips), text)
-        });
-        let stopped = self.validity.map(|validity| (validity, format!("deadline after {validity}")));
-        let all = [Some(worked), renewed, stopped].into_iter().flatten();
-        all.min_by_key(|(duration, _)| *duration).expect("work takes some time")
+    /// stops at its deadline.
+    fn longest_unrenewed(&self) -> Span {
+        let renewal_trips = self.round_trip.saturating_mul(self.renewal_round_trips);
+        let renewed = self.renewals.as_ref().map(|renewals| renewals.interval + renewal_trips);
+        [renewed, self.validity].into_iter().flatten().fold(self.longest_work(), Span::min)
     }
 
-    /// The longest pause of the owner, or forward step of the server's clock, that does not make the lease
-    /// expire during the work.
-    fn shift_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
-        (span(self.slack(ttl)), format!("ttl {ttl} − {} − 1ms", self.longest_unrenewed().1))
-    }
-
+    /// The longest pause of the owner that does not make the lease expire during the work.
+    ///
     /// A pause can let the request for a script time out. The renewal then has to wait for a retry.
-    fn pause_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
-        let (limit, arithmetic) = self.shift_tolerance(ttl);
-        let is_at_risk = |it: &&Renewals| it.script_requests > 0 && it.request_timeout < self.slack(ttl);
-        let Some(renewals) = self.needed_renewals(ttl).ok().filter(is_at_risk) else {
-            return (limit, arithmetic);
-        };
+    fn pause_tolerance(&self, ttl: Span) -> ToleratedAmount {
+        let slack = self.slack(ttl);
+        let is_at_risk = |it: &&Renewals| it.script_requests > 0 && it.request_timeout < slack;
+        let Some(renewals) = self.needed_renewals(ttl).filter(is_at_risk) else { return span(slack) };
         let wait = renewals.wait_after(0, 0).unwrap_or(Span::LONGEST);
-        match self.slack(ttl).saturating_sub(wait) {
-            rest if rest > renewals.request_timeout => {
-                (span(rest), format!("{arithmetic} − {} until the script is asked for again", rounded(wait)))
-            }
-            _ => {
-                let why = format!(
-                    "the time-out of the request for the script − a round trip of {}",
-                    self.round_trip
-                );
-                (span(renewals.request_timeout.saturating_sub(self.round_trip)), why)
-            }
+        match slack.saturating_sub(wait) {
+            rest if rest > renewals.request_timeout => span(rest),
+            _ => span(renewals.request_timeout.saturating_sub(self.round_trip)),
         }
     }
 
     /// The largest harmless step of a server's clock. Ignores the owner's deadline, which does not prevent
     /// the server from granting the lock twice.
-    fn step_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
-        LeaseTiming { validity: None, ..self.clone() }.shift_tolerance(ttl)
+    fn step_tolerance(&self, ttl: Span) -> ToleratedAmount {
+        span(LeaseTiming { validity: None, ..self.clone() }.slack(ttl))
     }
 
     /// The part of the lease that a fault-free run does not need. One millisecond is subtracted because the
     /// store counts in whole milliseconds.
     fn slack(&self, ttl: Span) -> Span {
-        ttl.saturating_sub(self.longest_unrenewed().0 + Span::from_millis(1))
+        ttl.saturating_sub(self.longest_unrenewed() + Span::from_millis(1))
     }
 
     /// The longest harmless outage during an acquire. The outage delays the reply while the lease is already
     /// running, and an owner without a deadline starts its work however late the reply is. `None` if the
     /// owner has a deadline, or if no reply can arrive too late.
-    pub fn answer_delay_tolerance(&self, ttl: Span) -> Option<(Span, String)> {
+    pub fn answer_delay_tolerance(&self, ttl: Span) -> Option<Span> {
         if self.validity.is_some() {
             return None;
         }
-        let (slack, round_trip) = (self.slack(ttl), self.round_trip);
-        let around_slack = |tries: Vec<Span>| {
-            let late = *tries.iter().find(|after| **after > slack)?;
-            let before = *tries.iter().rfind(|after| **after <= slack)?;
-            Some((before, late))
+        let slack = self.slack(ttl);
+        // The last try that is in time, if a later one is not.
+        let last_in_time = |tries: Vec<Span>| {
+            let has_late_try = tries.iter().any(|after| *after > slack);
+            tries.into_iter().rfind(|after| *after <= slack).filter(|_| has_late_try)
         };
         // A retry opens a new connection, unless the pool has another one.
         let on_open_connections = self.answer_times(&self.until_timeout(transmissions(self.retransmit)));
         let on_new_connections = self.answer_times(&self.until_timeout(handshakes(self.retransmit)));
-        let (before, late) =
-            [on_open_connections, on_new_connections].into_iter().filter_map(around_slack).min()?;
-        let parts = self.longest_unrenewed().1;
-        let text = format!(
-            "an answer to the acquire after {late} is too late for ttl {ttl} − {parts}; the try before, at {before} − a \
-             round trip of {round_trip}"
-        );
-        Some((before.saturating_sub(round_trip), text))
+        let last = [on_open_connections, on_new_connections].into_iter().filter_map(last_in_time).min()?;
+        Some(last.saturating_sub(self.round_trip))
     }
 
     /// The times at which a delayed reply to an acquire can arrive, measured from the first request. Each is
@@ -291,50 +250,36 @@ impl LeaseTiming {
         times.take_while(|after| *after < self.request_timeout).collect()
     }
 
-    /// Returns the renewal schedule if safety depends on renewals getting through. Otherwise returns the
-    /// reason why it does not, as text for the report.
-    fn needed_renewals(&self, ttl: Span) -> Result<&Renewals, &'static str> {
-        let work = self.longest_work();
-        let Some(renewals) = self.renewals.as_ref().filter(|_| work > ttl) else {
-            return Err("the store is not needed while the owner works");
-        };
-        if self.validity.is_some() || self.has_expiry_timer {
-            return Err("the owner stops when its lease has run out unrenewed");
-        }
-        Ok(renewals)
+    /// The renewal schedule, if safety depends on renewals getting through. It does not if the work ends before the
+    /// lease, or if the owner stops when its lease has run out.
+    fn needed_renewals(&self, ttl: Span) -> Option<&Renewals> {
+        let stops_in_time = self.validity.is_some() || self.has_expiry_timer;
+        self.renewals.as_ref().filter(|_| self.longest_work() > ttl && !stops_in_time)
     }
 
     /// The longest harmless outage of the store. It must end early enough for a renewal to succeed, and must
     /// not delay an acquire's reply so much that the lease expires during the work.
-    fn unreachable(&self, ttl: Span) -> (ToleratedAmount, String) {
-        let renewals = self.needed_renewals(ttl);
-        let unrenewed = renewals.as_ref().ok().map(|renewals| self.last_renewal(renewals, ttl));
-        let weakest =
-            unrenewed.into_iter().chain(self.answer_delay_tolerance(ttl)).min_by_key(|(limit, _)| *limit);
-        match weakest {
-            Some((limit, text)) => (span(limit), text),
-            None => (ToleratedAmount::Everything, renewals.err().unwrap_or_default().to_owned()),
-        }
+    fn unreachable(&self, ttl: Span) -> ToleratedAmount {
+        let unrenewed = self.needed_renewals(ttl).map(|renewals| self.last_renewal(renewals, ttl));
+        let weakest = unrenewed.into_iter().chain(self.answer_delay_tolerance(ttl)).min();
+        weakest.map_or(ToleratedAmount::Everything, span)
     }
 
     /// The tolerance of a restart that keeps all data. The key expires while the server is down, so
     /// an owner that depends on renewals tolerates only a short one.
     pub fn downtime(&self) -> Tolerance {
-        let renewals = self.ttl.and_then(|ttl| Some((ttl, self.needed_renewals(ttl).ok()?)));
+        let renewals = self.ttl.and_then(|ttl| Some((ttl, self.needed_renewals(ttl)?)));
         let hazard = Hazard::Failover;
         let Some((ttl, renewals)) = renewals else {
-            let why = "the key is there again before anybody is answered";
-            return Tolerance::exact(hazard, ToleratedAmount::Everything, why);
+            return Tolerance::exact(hazard, ToleratedAmount::Everything);
         };
-        let why = "each retry of a renewal takes a pooled connection that has died in the restart";
-        let with_spares = renewals.last_with_dead_spares(self.renewal_window(renewals, ttl));
-        let (limit, arithmetic) = match (self.last_renewal(renewals, ttl), with_spares) {
-            ((limit, _), Some(sooner)) if sooner < limit => {
-                (sooner.saturating_sub(self.round_trip), why.to_owned())
-            }
-            (last, _) => last,
+        let last = self.last_renewal(renewals, ttl);
+        // Each retry of a renewal may take a pooled connection that has died in the restart.
+        let limit = match renewals.last_with_dead_spares(self.renewal_window(renewals, ttl)) {
+            Some(sooner) if sooner < last => sooner.saturating_sub(self.round_trip),
+            _ => last,
         };
-        Tolerance { hazard, limit: span(limit), arithmetic, uncounted: self.uncounted(Hazard::Unreachable) }
+        Tolerance { hazard, limit: span(limit), uncounted: self.uncounted(Hazard::Unreachable) }
     }
 
     /// The time left for retries after the first failed renewal, before the lease expires.
@@ -344,88 +289,49 @@ impl LeaseTiming {
 
     /// The longest outage that renewals survive: the time from the first failed renewal to the last retry
     /// that reaches the store in time. Uses the worse of dropped packets and refused connections.
-    fn last_renewal(&self, renewals: &Renewals, ttl: Span) -> (Span, String) {
+    fn last_renewal(&self, renewals: &Renewals, ttl: Span) -> Span {
         let window = self.renewal_window(renewals, ttl);
-        let (silent, refused) = (renewals.tries(window, Outage::Silent).last, renewals.last_refused(window));
-        let (limit, how) = if refused < silent { (refused, "refused") } else { (silent, "silent") };
-        let every = rounded(renewals.interval);
-        let last = match (renewals.failed, limit) {
-            (FailedRenewal::Stop, Span::ZERO) => "fails, and renewal ends for good".to_owned(),
-            (FailedRenewal::Stop, _) => {
-                format!("is sent again for {}; then renewal ends for good", rounded(limit))
-            }
-            (_, Span::ZERO) => "fails, and no retry arrives in time".to_owned(),
-            _ => format!("fails, and the last one in time is sent {} later", rounded(limit)),
-        };
-        let text = format!("connection {how}: the renewal {every} into the ttl of {ttl} {last}");
-        let trips = renewals.script_requests;
-        if trips == 0 || limit == Span::ZERO {
-            return (limit, text);
-        }
-        let loading = self.round_trip.saturating_mul(trips);
-        (limit.saturating_sub(loading), format!("{text} − {trips} round trips for the script"))
+        let last = renewals.tries(window, Outage::Silent).last.min(renewals.last_refused(window));
+        let loading_script = self.round_trip.saturating_mul(renewals.script_requests);
+        last.saturating_sub(loading_script)
     }
 
-    /// The number of replies from the store that may be lost in a row without harm.
-    fn lost_reply_tolerance(&self, ttl: Span) -> (ToleratedAmount, String) {
-        match self.needed_renewals(ttl) {
-            Err(_) => {
-                (ToleratedAmount::Everything, "at worst a key stays behind until its lease ends".to_owned())
-            }
-            Ok(renewals) => {
-                let window = self.renewal_window(renewals, ttl);
-                // Model a lost reply as a broken connection, on which the command fails at once and can be
-                // retried.
-                let lost = renewals.tries(window, Outage::Broken).retries;
-                let every = rounded(renewals.interval);
-                let text = format!(
-                    "retries that still arrive in time, if the renewal {every} into the ttl of {ttl} fails"
-                );
-                (ToleratedAmount::UpTo(Quantity::Times(lost)), text)
-            }
-        }
+    /// The number of replies from the store that may be lost in a row without harm. Without renewals, a key at
+    /// worst stays behind until its lease ends.
+    fn lost_reply_tolerance(&self, ttl: Span) -> ToleratedAmount {
+        let Some(renewals) = self.needed_renewals(ttl) else { return ToleratedAmount::Everything };
+        let window = self.renewal_window(renewals, ttl);
+        // Model a lost reply as a broken connection, on which the command fails at once and can be retried.
+        ToleratedAmount::UpTo(Quantity::Times(renewals.tries(window, Outage::Broken).retries))
     }
 
-    fn drift(&self, ttl: Span) -> (ToleratedAmount, String) {
-        let (duration, parts) = self.longest_unrenewed();
-        let slack = u128::from(ttl.saturating_sub(duration).0) * 1_000_000;
+    fn drift(&self, ttl: Span) -> ToleratedAmount {
+        let slack = u128::from(ttl.saturating_sub(self.longest_unrenewed()).0) * 1_000_000;
         // The tolerated clock drift is the fraction of the lease that the owner does not need, because a slow
         // clock stretches all of the owner's intervals by that fraction.
         let ppm = (slack / u128::from(ttl.0.max(1))) as u64;
-        (ToleratedAmount::UpTo(Quantity::Ppm(ppm)), format!("(ttl {ttl} − {parts}) / ttl"))
+        ToleratedAmount::UpTo(Quantity::Ppm(ppm))
     }
 
     /// Tolerances of a lock without an expiry, which only its owner releases. If the answer to an
     /// acquire is lost, no owner knows about the key.
     fn without_expiry(&self) -> Vec<Tolerance> {
-        let limit = |hazard| match hazard {
-            Hazard::Death => (ToleratedAmount::Nothing, "the key has no expiry: only its owner deletes it"),
-            Hazard::LostReply | Hazard::Unreachable if !self.cleans_up => (
-                ToleratedAmount::Nothing,
-                "an acquire whose answer is lost leaves a key without an expiry, and nobody deletes it",
-            ),
-            _ => (ToleratedAmount::Everything, "the key has no expiry: only its owner deletes it"),
-        };
-        let tolerance = |hazard| {
-            let (limit, why) = limit(hazard);
-            Tolerance::exact(hazard, limit, why)
+        let tolerance = |hazard| match hazard {
+            Hazard::Death => Tolerance::exact(hazard, ToleratedAmount::Nothing),
+            Hazard::LostReply | Hazard::Unreachable if !self.cleans_up => {
+                Tolerance::exact(hazard, ToleratedAmount::Nothing)
+            }
+            _ => Tolerance::exact(hazard, ToleratedAmount::Everything),
         };
         let all = Hazard::ALL.iter().map(|(hazard, ..)| *hazard);
         all.filter(|hazard| *hazard != Hazard::Failover).map(tolerance).collect()
     }
 
     /// Time from the death of a holder until another client has the lock.
-    fn death(&self, ttl: Span) -> (ToleratedAmount, String) {
-        let (retry, round_trip) = (self.retry, self.round_trip);
+    fn death(&self, ttl: Span) -> ToleratedAmount {
         let trips = self.acquire_round_trips + 1;
-        let arithmetic = format!("ttl {ttl} + a poll after {retry} + {trips} round trips of {round_trip}");
-        (span(ttl + retry + round_trip.saturating_mul(trips)), arithmetic)
+        span(ttl + self.retry + self.round_trip.saturating_mul(trips))
     }
-}
-
-/// Rounds a duration down to whole milliseconds for display. Durations below 1 ms are left unchanged.
-fn rounded(span: Span) -> Span {
-    if span >= Span::from_millis(1) { Span(span.0 / 1_000_000 * 1_000_000) } else { span }
 }
 
 fn span(span: Span) -> ToleratedAmount {

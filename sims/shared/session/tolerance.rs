@@ -23,35 +23,27 @@ pub(crate) fn session_tolerances(
     let mut tolerances = timing.tolerances();
     for tolerance in &mut tolerances {
         match tolerance.hazard {
-            Hazard::ClockStep => {
-                tolerance.limit = ToleratedAmount::Everything;
-                tolerance.arithmetic = "members count leases by their monotonic clocks".to_owned();
-            }
+            // Members count leases by their monotonic clocks.
+            Hazard::ClockStep => tolerance.limit = ToleratedAmount::Everything,
             Hazard::Death => {
                 let next = timing.round_trip.saturating_mul(ROUND_TRIPS_TO_NEXT);
                 tolerance.limit = ToleratedAmount::UpTo(Quantity::Span(ttl + ending + next));
-                tolerance.arithmetic = format!(
-                    "ttl {ttl} + {ending} until its end is in the log + {ROUND_TRIPS_TO_NEXT} round trips of {}",
-                    timing.round_trip
-                );
                 tolerance.uncounted = ending;
             }
             _ => tolerance.uncounted += ending + early,
         }
     }
-    let why = "a majority has every key, and a new leader counts every lease anew";
-    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Everything, why));
+    // A majority has every key, and a new leader counts every lease anew.
+    tolerances.push(Tolerance::exact(Hazard::Failover, ToleratedAmount::Everything));
     tolerances
 }
 
-/// Adds `delay` to the time until a dead holder's lock is taken over. `until` names what is waited for, for
-/// the report.
-pub(crate) fn delay_takeover(tolerances: &mut [Tolerance], delay: Span, until: &str) {
+/// Adds `delay` to the time until a dead holder's lock is taken over.
+pub(crate) fn delay_takeover(tolerances: &mut [Tolerance], delay: Span) {
     for death in tolerances.iter_mut().filter(|tolerance| tolerance.hazard == Hazard::Death) {
         if let ToleratedAmount::UpTo(Quantity::Span(limit)) = &mut death.limit {
             *limit += delay;
             death.uncounted += delay;
-            death.arithmetic += &format!(" + {delay} until {until}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The one search behind `compare`, the grid, `margin` and `advise`: how many faults, and how large, do a harm?
+//! The one search behind `compare`, the grid and `margin`: how many faults, and how large, do a harm?
 //!
 //! 1. **Enumerate.** A verdict changes only when two events change their order. So the search records short runs without
 //!    faults, begins a fault before each of their steps, and ends it at each event that follows.

@@ -364,8 +364,8 @@ pub fn first_holder(run: &RunResult) -> String {
 pub enum PlaceSample {
     #[default]
     All,
-    /// Injects faults only at every `nth` point of the run, starting at index `from`, and skips measuring the
-    /// cost of remedies. Tests use this to check thousands of advice files, which together cover all points.
+    /// Injects faults only at every `nth` point of the run, starting at index `from`.
+    /// Tests use this to check thousands of advice files, which together cover all points.
     Some { nth: usize, from: usize },
 }
 

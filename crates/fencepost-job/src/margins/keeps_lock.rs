@@ -58,12 +58,11 @@ fn loses_lock(run: &RunResult) -> bool {
 /// keeps its lock no longer than that. `None` if the formula sets no such limit.
 pub(crate) fn upper_bound(study: &Study<'_>, variant: &Variant) -> Option<Tolerance> {
     if is_set_to(variant, "stop-at", "suspended") {
-        // The model reports this state only after a time without an answer.
-        let why = "a real client reports SUSPENDED as soon as its connection breaks";
+        // The model reports this state only after a time without an answer, but a real client as soon as its
+        // connection breaks.
         return Some(Tolerance::exact(
             Hazard::Unreachable,
             ToleratedAmount::UpTo(Quantity::Span(Span::ZERO)),
-            why,
         ));
     }
     let formula = study.unchecked_formula(variant, Hazard::Unreachable);

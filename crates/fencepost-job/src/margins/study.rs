@@ -145,7 +145,6 @@ impl<'a> Study<'a> {
         let needs_no_lock = variant.gate.checks_versions() && variant.provider.is_none();
         if hazard == Hazard::Failover && needs_no_lock && frees_itself && variant.promises_safe_data() {
             tolerance.limit = ToleratedAmount::Everything;
-            tolerance.arithmetic = format!("gate {}: what comes too late is refused", variant.gate.word());
         }
         Some(tolerance)
     }
