@@ -26,9 +26,13 @@ impl LinkLatencies {
     /// `None` if the link has the latency of the whole network at this time.
     #[inline(always)]
     pub fn between(&self, source: ProcessId, target: ProcessId, now: Instant) -> Option<Span> {
-        if self.0.is_empty() {
-            return None;
-        }
+        if self.0.is_empty() { None } else { self.look_up(source, target, now) }
+    }
+
+    /// Most plans have no such link, so this stays out of the path of every message.
+    #[cold]
+    #[inline(never)]
+    fn look_up(&self, source: ProcessId, target: ProcessId, now: Instant) -> Option<Span> {
         let begun = self.0.get(&(source.index(), target.index()))?.iter().filter(|it| it.begins <= now);
         begun.max_by_key(|it| it.begins).map(|it| it.latency)
     }

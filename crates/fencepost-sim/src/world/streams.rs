@@ -121,8 +121,10 @@ impl WorldState {
     /// Draws the latency of a message.
     #[inline(always)]
     fn draw_latency(&mut self, message: &Packet) -> Span {
-        let of_link = self.latencies.between(message.source, message.target, self.now);
-        if let Some(constant) = of_link.or(self.plan.network.latency.constant_value()) {
+        if let Some(of_link) = self.latencies.between(message.source, message.target, self.now) {
+            return of_link;
+        }
+        if let Some(constant) = self.plan.network.latency.constant_value() {
             return constant;
         }
         let rank = match message.cause() {
