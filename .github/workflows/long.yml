@@ -24,7 +24,7 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v6
         with:
-          go-version-file: systems/go/go.mod
+          go-version-file: real/systems/go/go.mod
           cache: false
       - uses: actions/setup-node@v6
         with:

@@ -45,7 +45,7 @@ const PARSE_ONLY: &[(&str, &str)] = &[
     ),
     (
         "verify real-etcd --first --for 15m --partition 1/3",
-        "tests/programs/real_systems/verify.rs verifies real systems",
+        "real/tests/programs/real_systems/verify.rs verifies real systems",
     ),
     ("new advice", "`sandbox` in this file runs it"),
     ("new lock mine --out ../mine", "tests/locks/own_locks.rs, which also builds and runs it"),
@@ -157,7 +157,7 @@ fn fencepost_arguments(command: &str) -> Option<String> {
 /// Whether the task, flags, example, bench or package in a cargo command exist.
 fn cargo_target_exists(command: &str) -> bool {
     let words: Vec<&str> = command.split(' ').collect();
-    let file = |path: String| Path::new(ROOT).join(path).is_file();
+    let file = |path: String| ["", "real"].iter().any(|it| Path::new(ROOT).join(it).join(&path).is_file());
     match words.as_slice() {
         ["cargo", "xtask", task, flags @ ..] => {
             let tasks = std::fs::read_to_string(Path::new(ROOT).join("crates/xtask/src/main.rs")).unwrap();
@@ -183,11 +183,12 @@ fn cargo_target_exists(command: &str) -> bool {
         ["cargo", "test", "--test", "main", lock] => file(format!("sims/locks/{lock}/mod.rs")),
         ["cargo", "test", "--workspace", "NAME", "--", "--ignored"] => true,
         ["cargo", "test", "--workspace", name, "--", "--ignored"] => {
-            let sources = files_in(&Path::new(ROOT).join("tests"), ".rs");
+            let sources =
+                ["tests", "real/tests"].map(|it| files_in(&Path::new(ROOT).join(it), ".rs")).concat();
             sources.iter().any(|(_, text)| text.contains(&format!("fn {name}")))
         }
         ["cargo", "test", "-p", package, ..] => file(format!("crates/{package}/Cargo.toml")),
-        // `cargo build` and `cargo run` are meant for the projects in examples/programs, which
+        // `cargo build` and `cargo run` are meant for the projects in real/examples/programs, which
         // `cargo xtask programs` builds.
         ["cargo", "build" | "run"] => true,
         ["cargo", "sim"] => true,

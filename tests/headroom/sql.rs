@@ -12,7 +12,7 @@ fn of_preset(lock: &str) -> Searched {
 }
 
 /// For table-based locks, the search finds a tolerance at most 250 ms below the pause that the real library
-/// survived in `reports/libraries/results`.
+/// survived in `real/reports/libraries/results`.
 #[test]
 #[ignore = "needs the gate"]
 fn a_lock_table_tolerates_a_little_less_than_the_real_library() {

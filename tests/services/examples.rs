@@ -5,7 +5,8 @@ use crate::support::{CommandOutput, ROOT, command_in};
 #[test]
 #[ignore = "needs --long"]
 fn long_sweep_of_the_openraft_example() {
-    let args = "test --release --manifest-path examples/openraft/Cargo.toml --target-dir target/openraft";
+    let args =
+        "test --release --manifest-path sims/examples/openraft/Cargo.toml --target-dir target/openraft";
     CommandOutput::of(&mut command_in(ROOT, "cargo", args)).expect(0, &["2 passed"]);
 }
 
@@ -13,7 +14,7 @@ fn long_sweep_of_the_openraft_example() {
 #[ignore = "needs --long"]
 fn long_sweep_of_the_multi_paxos_example() {
     let project = crate::support::TempProject::new();
-    let args = "run --release --manifest-path examples/multi-paxos/Cargo.toml --target-dir target/openraft -- verify --first --out";
+    let args = "run --release --manifest-path sims/examples/multi-paxos/Cargo.toml --target-dir target/openraft -- verify --first --out";
     let text = CommandOutput::of(command_in(ROOT, "cargo", args).arg(project.path("out")))
         .expect(1, &["multi-paxos kept its promises"]);
     assert!(text.matches("\nFAILED").count() >= 13, "{text}");

@@ -39,7 +39,7 @@ fn limit(searched: &Searched, hazard: Hazard) -> ToleratedAmount {
 
 /// A library's result in the published survey, in seconds.
 fn surveyed(id: &str, question: &str) -> f64 {
-    let path = format!("{ROOT}/reports/libraries/results/{id}.json");
+    let path = format!("{ROOT}/real/reports/libraries/results/{id}.json");
     let result: serde_json::Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
     let text = result["answers"][question]["text"].as_str().expect("the survey has this answer");
     text.trim_end_matches(" s").parse().expect("the answer is a time")

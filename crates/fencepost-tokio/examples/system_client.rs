@@ -1,4 +1,4 @@
-//! The client of the real systems `systems/tokio-*.toml`. docs/systems.md has its protocol.
+//! The client of the real systems `systems/tokio-*.toml`. real/docs/systems.md has its protocol.
 //!
 //! Its arguments are `redis`, `sentinel` or `redlock`, the hosts with commas between them, and the lease in milliseconds.
 

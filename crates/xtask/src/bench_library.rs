@@ -31,8 +31,8 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
         command.args(arguments.split(' ')).current_dir(&folder);
         command
     };
-    fs::copy(root.join("tests/programs/real_systems/library.py"), folder.path().join("library.py"))?;
-    let file = fs::read_to_string(root.join("tests/programs/real_systems/library.toml"))?;
+    fs::copy(root.join("real/tests/programs/real_systems/library.py"), folder.path().join("library.py"))?;
+    let file = fs::read_to_string(root.join("real/tests/programs/real_systems/library.toml"))?;
     let baseline = baseline::seconds(&program)?;
     let (mut found, mut shrunk) = (Vec::new(), Vec::new());
     for bug in BUGS {
@@ -46,8 +46,9 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
         folder.path().join("one.toml"),
         "title = 'One run'\nseeds = 1\nlength = '5s'\nlock = 'real-redis-py'",
     )?;
-    let measure =
-        |arguments| time_and_memory(command(arguments).arg(root.join("systems/libraries/redis-py.toml")));
+    let measure = |arguments| {
+        time_and_memory(command(arguments).arg(root.join("real/systems/libraries/redis-py.toml")))
+    };
     // This run installs the library.
     measure("run one.toml --lock")?;
     let (seconds, megabytes) = measure("verify --jobs 2")?;

@@ -33,7 +33,7 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let mut misses = Vec::new();
     println!("faults a minute  baseline  explore  verify  ratio    MB");
     for (name, least) in SYSTEMS {
-        let file: Table = fs::read_to_string(root.join(format!("systems/{name}.toml")))?
+        let file: Table = fs::read_to_string(root.join(format!("real/systems/{name}.toml")))?
             .parse()
             .map_err(io::Error::other)?;
         let (old, new) = (Project::new(root, &in_format_1(file.clone()))?, Project::new(root, &file)?);
@@ -74,7 +74,7 @@ impl Project {
         let project = Project(tempfile::tempdir()?);
         fs::create_dir(project.path("systems"))?;
         #[cfg(unix)]
-        for entry in fs::read_dir(root.join("systems"))?.flatten().filter(|it| it.path().is_dir()) {
+        for entry in fs::read_dir(root.join("real/systems"))?.flatten().filter(|it| it.path().is_dir()) {
             std::os::unix::fs::symlink(entry.path(), project.path("systems").join(entry.file_name()))?;
         }
         fs::write(project.path("systems/it.toml"), system.to_string())?;

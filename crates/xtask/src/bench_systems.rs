@@ -58,6 +58,9 @@ fn measure(root: &Path, binary: &Path, fault: &str) -> io::Result<(f64, u64)> {
     );
     fs::write(&scenario, text)?;
     let mut command = Command::new(binary);
-    command.args(["run", "--no-store", "--quiet", "--jobs", "1"]).arg(scenario).current_dir(root);
+    command
+        .args(["run", "--no-store", "--quiet", "--jobs", "1"])
+        .arg(scenario)
+        .current_dir(root.join("real"));
     time_and_memory(&mut command)
 }

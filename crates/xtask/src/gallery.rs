@@ -53,7 +53,11 @@ fn write_pages(root: &Path) -> io::Result<()> {
     let presets = listed(&program, "presets")?.join(",");
     fencepost(&["compare", &presets, "--out", &stored, "--html", "reports/gallery/comparison.html"])?;
     let stored = folder.join("systems").display().to_string();
-    fencepost(&["run", "systems/scenarios", "--ask", "--seeds", "5", "--measure", "--out", &stored])?;
+    // The scenarios name their system files relative to `real`.
+    let mut run_systems = Command::new(&program);
+    run_systems.args(["run", "systems/scenarios", "--ask", "--seeds", "5", "--measure"]);
+    run_systems.args(["--out", &format!("../{stored}")]).current_dir(root.join("real"));
+    process::run(run_systems)?;
     fencepost(&["report", &stored, "--out", "reports/gallery/systems.html"])?;
     add_navigation(root, "gallery")
 }

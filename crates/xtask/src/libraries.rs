@@ -15,7 +15,7 @@ pub fn run(root: &Path, args: &[String]) -> TaskOutcome {
     if prepared != TaskOutcome::Passed {
         return prepared;
     }
-    let mut survey = vec!["survey", "examples/programs", "--out", "reports/libraries"];
+    let mut survey = vec!["survey", "real/examples/programs", "--out", "real/reports/libraries"];
     survey.extend(args.iter().map(String::as_str));
     // A survey in which a worker fails still writes its page.
     let surveyed = fencepost(root, &survey);

@@ -98,7 +98,7 @@ enum Task {
         #[arg(long)]
         lint: bool,
     },
-    /// Run every lock library under faults, and recreate the page in reports/libraries
+    /// Run every lock library under faults, and recreate the page in real/reports/libraries
     Libraries {
         /// Further arguments for `fencepost survey`
         #[arg(trailing_var_arg = true, allow_hyphen_values = true)]

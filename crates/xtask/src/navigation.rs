@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 
 use maud::{PreEscaped, html};
 
-/// The folder of each report in `reports`, and its name in the navigation.
+/// The folder of each report, and its name in the navigation.
 const REPORTS: [(&str, &str); 5] = [
     ("gallery", "Simulated locks"),
     ("libraries", "Lock libraries"),
@@ -42,7 +42,7 @@ fn with_links(page: &str, report: &str, path: &Path) -> io::Result<String> {
         nav #reports aria-label="The reports of fencepost" {
             style { (PreEscaped(STYLE)) }
             @for (folder, name) in REPORTS {
-                a href={ "../" (folder) "/index.html" } aria-current=[(folder == report && !is_further).then_some("true")] { (name) }
+                a href={ (way_between(report, folder)) "/index.html" } aria-current=[(folder == report && !is_further).then_some("true")] { (name) }
                 @if (folder, report) == ("gallery", "gallery") {
                     @for (file, name) in GALLERY { a href=(file) aria-current=[path.ends_with(file).then_some("true")] { (name) } }
                 }
@@ -50,6 +50,20 @@ fn with_links(page: &str, report: &str, path: &Path) -> io::Result<String> {
         }
     };
     Ok(format!("{head}<body>{}{body}", navigation.into_string()))
+}
+
+/// The folder that holds a report, relative to the root of the repository.
+fn parent_of(report: &str) -> &'static str {
+    if report == "gallery" { "reports" } else { "real/reports" }
+}
+
+/// The relative path from the folder of one report to that of another.
+fn way_between(from: &str, to: &str) -> String {
+    if parent_of(from) == parent_of(to) {
+        return format!("../{to}");
+    }
+    let to_root = "../".repeat(parent_of(from).split('/').count() + 1);
+    format!("{to_root}{}/{to}", parent_of(to))
 }
 
 /// Adds the navigation to every page of a report, such as `libraries`.
@@ -61,7 +75,7 @@ pub fn add_navigation(root: &Path, report: &str) -> io::Result<()> {
 }
 
 fn pages_of(root: &Path, report: &str) -> io::Result<Vec<PathBuf>> {
-    let entries = fs::read_dir(root.join("reports").join(report))?;
+    let entries = fs::read_dir(root.join(parent_of(report)).join(report))?;
     let mut paths = entries.map(|entry| Ok(entry?.path())).collect::<io::Result<Vec<_>>>()?;
     paths.retain(|path| path.extension().is_some_and(|it| it == "html"));
     Ok(paths)
@@ -106,7 +120,7 @@ mod tests {
     #[test]
     fn a_missing_file_or_anchor_is_a_dead_link() {
         let page = r#"<a href="gone.html"><a class="x" href="index.html#gone"><a href="index.html#reports">"#;
-        let path = crate::root().join("reports/queues/index.html");
+        let path = crate::root().join("real/reports/queues/index.html");
         assert_eq!(dead_links(&path, page), ["gone.html", "index.html#gone"]);
     }
 

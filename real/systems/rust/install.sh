@@ -3,4 +3,4 @@
 set -e
 cd "$(dirname "$0")"
 cargo install --quiet --locked --debug --force --no-track --no-default-features --root . \
-    --path ../../crates/fencepost-tokio --example system_client
+    --path ../../../crates/fencepost-tokio --example system_client

@@ -1,6 +1,6 @@
 //! The JSON schema accepts valid files and finds the errors that editors can find.
 
-#[path = "../../crates/fencepost-scenario/tests/it/vocabulary.rs"]
+#[path = "../../../crates/fencepost-scenario/tests/it/vocabulary.rs"]
 mod vocabulary;
 
 use fencepost_scenario::keys::{FAULT, KeyType, fault_kinds};
@@ -11,9 +11,10 @@ use vocabulary::vocabulary;
 use walkdir::WalkDir;
 
 /// The checked-in JSON schema, to which the first line of every scenario file points editors.
-const SHIPPED: &str = include_str!("../../scenarios/scenario.schema.json");
-const WHOLE_SCENARIO: &str = include_str!("../../crates/fencepost-scenario/tests/it/every_key.toml");
-const WHOLE_ADVICE: &str = include_str!("../../crates/fencepost-scenario/tests/it/advice/every_section.toml");
+const SHIPPED: &str = include_str!("../../../scenarios/scenario.schema.json");
+const WHOLE_SCENARIO: &str = include_str!("../../../crates/fencepost-scenario/tests/it/every_key.toml");
+const WHOLE_ADVICE: &str =
+    include_str!("../../../crates/fencepost-scenario/tests/it/advice/every_section.toml");
 
 fn validator(schema: &Value) -> Validator {
     jsonschema::draft7::new(schema).unwrap_or_else(|error| panic!("no draft-07 schema: {error}"))
@@ -36,7 +37,7 @@ fn error_text(validator: &Validator, text: &str) -> String {
 #[test]
 fn every_shipped_scenario_fits() {
     let validator = shipped_validator();
-    let entries = WalkDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../scenarios")).into_iter();
+    let entries = WalkDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../scenarios")).into_iter();
     let paths = entries.map(|entry| entry.unwrap().into_path());
     let scenarios = Vec::from_iter(paths.filter(|path| path.extension().is_some_and(|end| end == "toml")));
     assert!(!scenarios.is_empty());

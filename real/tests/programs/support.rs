@@ -1,7 +1,7 @@
 //! The helpers that these tests share with those of the workbench.
 
 #[allow(dead_code, reason = "the tests of the workbench use the rest")]
-#[path = "../support/project.rs"]
+#[path = "../../../tests/support/project.rs"]
 mod project;
 
 pub use project::{
@@ -10,4 +10,7 @@ pub use project::{
 
 pub const BINARY: &str = env!("CARGO_BIN_EXE_fencepost-for-programs");
 /// The root of the checkout.
+#[allow(dead_code, reason = "not every test program reads from it")]
+pub const CHECKOUT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../..");
+/// The folder `real`.
 pub const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");

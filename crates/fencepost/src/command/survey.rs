@@ -64,7 +64,7 @@ pub(crate) fn survey(args: &SurveyArgs, supervision: &Supervision) -> Result<Exi
 fn unusable(path: &Path, error: impl Display) -> Refused {
     Refused::bad(
         format!("`{}` cannot be used: {error}", path.display()),
-        "`examples/programs/README.md` describes the files of the survey",
+        "`real/examples/programs/README.md` describes the files of the survey",
     )
 }
 

@@ -1,7 +1,7 @@
 //! Compiles the programs of a release. Zig is the linker, because it can target another processor and an old glibc.
 //!
 //! `cargo xtask dist` compiles one optimised program for x86-64 and one for aarch64, with madsim. It links them
-//! with `cargo-zigbuild` against glibc 2.28, and installs that tool from `packages/requirements.txt` into
+//! with `cargo-zigbuild` against glibc 2.28, and installs that tool from `real/packages/requirements.txt` into
 //! `target/dist/tools`. The link is dynamic: madsim looks up functions of libc at run time, and a statically linked
 //! program aborts.
 
@@ -29,7 +29,7 @@ pub const COPIER: Program = Program {
     runtime: BuildRuntime::Bare,
 };
 
-/// Installs the tools in `packages/requirements.txt`. Fails if Rust cannot compile for one of the machines.
+/// Installs the tools in `real/packages/requirements.txt`. Fails if Rust cannot compile for one of the machines.
 pub fn prepare(release: &Release, machines: &[Machine]) -> io::Result<()> {
     for target in machines.iter().map(Machine::target) {
         let libraries =
@@ -41,7 +41,7 @@ pub fn prepare(release: &Release, machines: &[Machine]) -> io::Result<()> {
     if !release.tool("pip").exists() {
         output_of(Command::new("python3").args(["-m", "venv"]).arg(release.folder.join("tools")))?;
     }
-    let requirements = release.root.join("packages/requirements.txt");
+    let requirements = release.root.join("real/packages/requirements.txt");
     output_of(Command::new(release.tool("pip")).args(["install", "-r"]).arg(requirements)).map(drop)
 }
 

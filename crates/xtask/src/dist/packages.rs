@@ -40,7 +40,7 @@ impl Stage {
 
 /// The text of a file in `packages`, with the version filled in.
 pub fn filled(release: &Release, name: &str) -> io::Result<String> {
-    Ok(fs::read_to_string(release.root.join("packages").join(name))?.replace("{{version}}", VERSION))
+    Ok(fs::read_to_string(release.root.join("real/packages").join(name))?.replace("{{version}}", VERSION))
 }
 
 pub fn archive(release: &Release, machine: Machine, binary: &Path, copier: &Path) -> io::Result<PathBuf> {

@@ -11,7 +11,7 @@ pub enum Part {
     Workbench,
     /// Real lock servers and libraries, and the models beside them
     Systems,
-    /// `fencepost try` and its tracer
+    /// `fencepost try`, its tracer, and the linters of all code that is not Rust or shell
     Try,
 }
 
@@ -54,10 +54,10 @@ mod tests {
             ("tests", "main", "audit::drawn", Some("needs the gate"), Part::Workbench),
             ("crates/fencepost-new", "fencepost_new", "tests::any", None, Part::Workbench),
             ("tests", "main", "cli::workflow_of_try", Some("needs tracing, git"), Part::Try),
-            ("crates/fencepost-wire", "sessions", "redis", None, Part::Try),
-            ("tests/programs", "programs", "try_program::errors", None, Part::Try),
-            ("tests/programs", "programs", "real_systems::disk", Some("needs tracing"), Part::Systems),
-            ("tests/programs", "servers", "etcd::agrees", Some("needs tracing"), Part::Systems),
+            ("real/crates/fencepost-wire", "sessions", "redis", None, Part::Try),
+            ("real/tests/programs", "programs", "try_program::errors", None, Part::Try),
+            ("real/tests/programs", "programs", "real_systems::disk", Some("needs tracing"), Part::Systems),
+            ("real/tests/programs", "servers", "etcd::agrees", Some("needs tracing"), Part::Systems),
         ] {
             let test = ListedTest {
                 folder: folder.into(),

@@ -44,9 +44,9 @@ pub const STEPS: &[Step] = &[
     lint("format", "fmt --all --check"),
     step(Lints, "tidy", StepAction::Tidy),
     step(Lints, "shell scripts", StepAction::ShellLints),
-    // These two leave a processor idle, which meanwhile compiles for the later steps.
-    step(Lints, "programs", StepAction::Programs),
-    step(Lints, "example services", StepAction::ServiceLints),
+    // These two come early, because they leave a processor idle, which meanwhile compiles for the later steps.
+    step(Try, "programs", StepAction::Programs),
+    step(Try, "example services", StepAction::ServiceLints),
     lint("clippy", "clippy --workspace --all-targets -- -D warnings"),
     lint("clippy without `full`", "clippy -p fencepost --no-default-features -- -D warnings"),
     // Only this step builds the catalogue without the simulator.
@@ -54,12 +54,12 @@ pub const STEPS: &[Step] = &[
     lint("clippy of io", "clippy -p fencepost-io --no-default-features -- -D warnings"),
     lint(
         "clippy of openraft",
-        "clippy --manifest-path examples/openraft/Cargo.toml --all-targets -- -D warnings",
+        "clippy --manifest-path sims/examples/openraft/Cargo.toml --all-targets -- -D warnings",
     ),
     // It shares the build of the other example.
     lint(
         "clippy of multi-paxos",
-        "clippy --manifest-path examples/multi-paxos/Cargo.toml --target-dir examples/openraft/target -- -D warnings",
+        "clippy --manifest-path sims/examples/multi-paxos/Cargo.toml --target-dir sims/examples/openraft/target -- -D warnings",
     ),
     lint("documentation", "doc --workspace --no-deps"),
     step(Workbench, "cargo test", StepAction::CargoTest),
@@ -78,13 +78,13 @@ pub const STEPS: &[Step] = &[
 pub const SCRIPTS: [&str; 9] = [
     ".ci/run",
     "crates/xtask/src/gate/only_rust.sh",
-    "systems/go/build.sh",
-    "systems/libraries/build.sh",
-    "systems/python/install.sh",
-    "systems/servers/postgres.sh",
-    "systems/servers/redis-cluster.sh",
+    "real/systems/go/build.sh",
+    "real/systems/libraries/build.sh",
+    "real/systems/python/install.sh",
+    "real/systems/servers/postgres.sh",
+    "real/systems/servers/redis-cluster.sh",
     "crates/xtask/src/tools/unpack.sh",
-    "systems/rust/install.sh",
+    "real/systems/rust/install.sh",
 ];
 
 /// Subcommands of cargo that need a component of the toolchain, each with its name for `rustup component add`.
@@ -124,9 +124,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lints_come_first_and_each_other_part_runs_its_tests() {
-        let parts = Vec::from_iter(STEPS.chunk_by(|one, next| one.part == next.part).map(|it| it[0].part));
-        assert_eq!(parts, Part::ALL);
+    fn each_part_but_the_lints_runs_its_tests() {
         let with_tests = STEPS.iter().filter(|step| matches!(step.action, StepAction::OtherTests));
         assert_eq!(Vec::from_iter(with_tests.map(|step| step.part)), Part::ALL[1..]);
     }

@@ -1,4 +1,4 @@
-//! Reads the cases from the `package.toml` files in `tests/packages`.
+//! Reads the cases from the `package.toml` files in `real/tests/packages`.
 //!
 //! The file begins with `package`, `language`, `kind`, `repository` and `install`, a shell command that gets
 //! `$VERSION`. Python gets a virtual environment; `python = "3.9"` selects the interpreter.
@@ -28,7 +28,7 @@ use serde::Deserialize;
 use walkdir::WalkDir;
 
 /// The folder of the packages, relative to the root of the repository.
-pub const FOLDER: &str = "tests/packages/";
+pub const FOLDER: &str = "real/tests/packages/";
 const MANIFEST: &str = "package.toml";
 /// The files that package managers write.
 const GENERATED: [&str; 3] = ["go.mod", "go.sum", "package-lock.json"];
@@ -65,9 +65,9 @@ impl Page {
     /// The folder of the page and its results, relative to the root of the repository.
     pub fn folder(self) -> &'static str {
         match self {
-            Page::KnownBugs => "reports/known-bugs",
-            Page::NewBugs => "reports/new-bugs",
-            Page::Queues => "reports/queues",
+            Page::KnownBugs => "real/reports/known-bugs",
+            Page::NewBugs => "real/reports/new-bugs",
+            Page::Queues => "real/reports/queues",
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Lints the programs in `tests/packages` without installing their packages. The tools are those of the
+//! Lints the programs in `real/tests/packages` without installing their packages. The tools are those of the
 //! example services.
 
 use std::fs;

@@ -1,5 +1,5 @@
-//! `cargo xtask programs` prepares the example programs in `examples/programs` and the example
-//! services in `examples/services`, which tests run.
+//! `cargo xtask programs` prepares the example programs in `real/examples/programs` and the example
+//! services in `real/examples/services`, which tests run.
 //!
 //! It installs missing tools if it may, then the libraries of each project. Then it writes
 //! `target/programs.json` and `target/services.json`, which tell tests how to start them.
@@ -26,7 +26,7 @@ use project::ExampleProject;
 use services::Service;
 
 /// The folder of the projects, relative to the root of the repository.
-pub const FOLDER: &str = "examples/programs/";
+pub const FOLDER: &str = "real/examples/programs/";
 
 /// The projects that tests use.
 const TESTED: &[&str] = &["go", "node", "python", "python-redis-lock"];
@@ -188,11 +188,11 @@ mod tests {
 
     #[test]
     fn built_folders_are_told_from_sources() {
-        assert!(is_built("examples/programs/python/.venv"));
-        assert!(is_built("examples/programs/rust/target"));
-        assert!(is_built("examples/services/express/node_modules"));
-        assert!(!is_built("examples/programs/rust/src/bin"));
-        assert!(!is_built("examples/programs/go"));
+        assert!(is_built("real/examples/programs/python/.venv"));
+        assert!(is_built("real/examples/programs/rust/target"));
+        assert!(is_built("real/examples/services/express/node_modules"));
+        assert!(!is_built("real/examples/programs/rust/src/bin"));
+        assert!(!is_built("real/examples/programs/go"));
     }
 
     #[test]

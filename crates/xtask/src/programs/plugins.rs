@@ -11,15 +11,15 @@ const STEPPER: &str = "crates/fencepost-report/src/page/stepper";
 
 /// Each check: its folder, the tool's path in the folder of the services, and its arguments.
 const CHECKS: [(&str, &str, &[&str]); 8] = [
-    ("packages/python", "django/.venv/bin/ruff", &["check", "--no-cache"]),
-    ("packages/python", "django/.venv/bin/ruff", &["format", "--no-cache", "--check"]),
+    ("real/packages/python", "django/.venv/bin/ruff", &["check", "--no-cache"]),
+    ("real/packages/python", "django/.venv/bin/ruff", &["format", "--no-cache", "--check"]),
     (
-        "packages/python",
+        "real/packages/python",
         "django/.venv/bin/mypy",
-        &["--strict", "--cache-dir", "../../target/mypy-cache", "--python-version", "3.10", "fencepost"],
+        &["--strict", "--cache-dir", "../../../target/mypy-cache", "--python-version", "3.10", "fencepost"],
     ),
-    ("packages/npm", "express/node_modules/.bin/eslint", &["--max-warnings", "0"]),
-    ("packages/npm", "express/node_modules/.bin/tsc", &[]),
+    ("real/packages/npm", "express/node_modules/.bin/eslint", &["--max-warnings", "0"]),
+    ("real/packages/npm", "express/node_modules/.bin/tsc", &[]),
     (STEPPER, "express/node_modules/.bin/eslint", &["--max-warnings", "0"]),
     (STEPPER, "express/node_modules/.bin/tsc", &[]),
     (super::browser::FOLDER, "express/node_modules/.bin/eslint", &["--max-warnings", "0"]),

@@ -1,4 +1,4 @@
-//! Selects, installs and lints the example services in `examples/services`.
+//! Selects, installs and lints the example services in `real/examples/services`.
 
 use std::io;
 use std::path::Path;
@@ -11,7 +11,7 @@ use crate::outcome::TaskOutcome;
 use crate::tools::Tools;
 
 /// The folder of the services, relative to the root of the repository.
-pub const FOLDER: &str = "examples/services/";
+pub const FOLDER: &str = "real/examples/services/";
 
 /// The services that only `--all` prepares, because they are large.
 const LARGE: &[&str] = &["spring"];
@@ -45,7 +45,7 @@ pub fn install(root: &Path, name: &str) -> io::Result<Service> {
     }
 }
 
-/// Runs the linters and type checkers of the selected services, the plug-ins and the programs in `tests/packages`.
+/// Runs the linters and type checkers of the selected services, the plug-ins and the programs in `real/tests/packages`.
 /// Installs the services first if necessary.
 pub fn lint(root: &Path, selection: ProgramSelection) -> TaskOutcome {
     let mut projects = match selected(root, selection) {

@@ -11,33 +11,33 @@ pub const TOOLS: &[&str] = &["shell", "python3", "go", "node", "npm", "javac", "
 
 /// The folders that the installation, or the first run of a system, creates.
 pub const BUILT: [&str; 7] = [
-    "systems/python/.venv",
-    "systems/go/bin",
-    "systems/rust/bin",
-    "systems/libraries/python/.venv",
-    "systems/libraries/node/node_modules",
-    "systems/libraries/java/target",
+    "real/systems/python/.venv",
+    "real/systems/go/bin",
+    "real/systems/rust/bin",
+    "real/systems/libraries/python/.venv",
+    "real/systems/libraries/node/node_modules",
+    "real/systems/libraries/java/target",
     "tests/recipes/.venv",
 ];
 
 /// The other Go clients are built by their system files, if a long sweep runs them.
 const INSTALL: [&str; 3] = [
-    "sh systems/python/install.sh",
-    "sh systems/python/install.sh tests/recipes",
-    "for it in etcd etcd-mutex postgres redlock; do sh systems/go/build.sh $it || exit; done",
+    "sh real/systems/python/install.sh",
+    "sh real/systems/python/install.sh tests/recipes",
+    "for it in etcd etcd-mutex postgres redlock; do sh real/systems/go/build.sh $it || exit; done",
 ];
 
 /// Begins each check. The linters are those of the example services.
-const PRELUDE: &str = "PATH=\"$PWD/examples/services/django/.venv/bin:$PWD/examples/services/express/node_modules/.bin:$PATH\"
-    starters=crates/fencepost/src/command/new/system express=examples/services/express libraries=systems/libraries
+const PRELUDE: &str = "PATH=\"$PWD/real/examples/services/django/.venv/bin:$PWD/real/examples/services/express/node_modules/.bin:$PATH\"
+    starters=crates/fencepost/src/command/new/system express=real/examples/services/express libraries=real/systems/libraries
     recipes=\"crates/fencepost-report/src/recipe tests/recipes\"
-    python=\"--no-cache --config systems/python/ruff.toml systems/python $libraries/python tests/programs/real_systems tests/programs/try_program/applications $starters\"";
+    python=\"--no-cache --config real/systems/python/ruff.toml real/systems/python $libraries/python real/tests/programs/real_systems real/tests/programs/try_program/applications $starters\"";
 
 const CHECKS: [&str; 14] = [
     "ruff check $python",
     "ruff format --check $python",
-    "mypy --strict --cache-dir \"$1/mypy\" --python-executable systems/python/.venv/bin/python systems/python/*.py $starters/*.py",
-    "sh systems/python/install.sh $libraries/python && MYPYPATH=systems/python mypy --strict \
+    "mypy --strict --cache-dir \"$1/mypy\" --python-executable real/systems/python/.venv/bin/python real/systems/python/*.py $starters/*.py",
+    "sh real/systems/python/install.sh $libraries/python && MYPYPATH=real/systems/python mypy --strict \
      --cache-dir \"$1/mypy-libraries\" --python-executable $libraries/python/.venv/bin/python $libraries/python/*.py",
     "ruff check --no-cache --config tests/recipes/ruff.toml $recipes",
     "ruff format --check --no-cache --config tests/recipes/ruff.toml $recipes",
@@ -47,9 +47,9 @@ const CHECKS: [&str; 14] = [
     "sh $libraries/build.sh node && tsc --project $libraries/node --typeRoots $express/node_modules/@types",
     "cd \"$1\" && tsc --noEmit --checkJs --strict --module nodenext --target es2022 --types node \
      --typeRoots \"$OLDPWD/$express/node_modules/@types\" \"$OLDPWD/$starters/client.mjs\"",
-    "! gofmt -l systems/go $starters 2>&1 | grep .",
+    "! gofmt -l real/systems/go $starters 2>&1 | grep .",
     // Vet compiles every library, but needs only its types.
-    "go -C systems/go vet -gcflags 'k8s.io/...=-N -l -dwarf=false' ./... && go vet $starters/client.go",
+    "go -C real/systems/go vet -gcflags 'k8s.io/...=-N -l -dwarf=false' ./... && go vet $starters/client.go",
     "javac -Xlint -Werror -d \"$1\" $starters/Client.java",
     // The `pom.xml` compiles with `-Xlint -Werror`.
     "mvn --batch-mode --quiet --file $libraries/java compile",

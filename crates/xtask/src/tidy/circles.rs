@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 const KNOWN: &str = "crates/xtask/src/tidy/known_circles.txt";
 
 /// The crates in which the rule holds between all files.
-const STRICT: [&str; 1] = ["crates/fencepost-try"];
+const STRICT: [&str; 1] = ["real/crates/fencepost-try"];
 
 /// The top modules, each with its crate, between whose own files the rule holds too.
 const LAYERED: [(&str, &str); 1] = [("crates/fencepost-explore", "tolerance")];

@@ -146,7 +146,7 @@ mod tests {
             ("crates/b/src/lib.rs", "//! What it is for."),
             ("crates/c/Cargo.toml", manifest),
             ("crates/c/README.md", "# C"),
-            ("examples/programs/rust/Cargo.toml", manifest),
+            ("real/examples/programs/rust/Cargo.toml", manifest),
             ("Cargo.toml", "[workspace]"),
         ]);
         assert_eq!(places(&check(&tree)), [("crates/a/Cargo.toml", 1)]);

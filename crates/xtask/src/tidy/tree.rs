@@ -27,7 +27,7 @@ pub struct SourceFile {
 
 /// Whether the file or folder was built or written locally and does not belong to the repository.
 fn is_generated(path: &str) -> bool {
-    let report = path.strip_prefix("reports/");
+    let report = path.strip_prefix("real/").unwrap_or(path).strip_prefix("reports/");
     path == ".git"
         || path == "target"
         || path.ends_with("/target")
@@ -103,7 +103,7 @@ mod tests {
 
     #[test]
     fn generated_files_are_not_read() {
-        for made in [".git", "target", "target-x", "reports/run-1"] {
+        for made in [".git", "target", "target-x", "reports/run-1", "real/reports/run-1"] {
             assert!(is_generated(made), "{made}");
         }
         for kept in ["reports", "reports/README.md", "reports/gallery", ".ci", "crates/x/target.rs"] {

@@ -2,7 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::support::{BINARY, CommandOutput, ROOT, command_in, succeed};
+use crate::support::{BINARY, CHECKOUT, CommandOutput, ROOT, command_in, succeed};
 use std::fs;
 use std::path::Path;
 use std::process::Command;
@@ -14,8 +14,8 @@ fn survey(out: &Path, args: &str) -> CommandOutput {
 }
 
 fn assert_installed(project: &str) {
-    let list =
-        fs::read_to_string(format!("{ROOT}/target/programs.json")).expect("run `cargo xtask programs` first");
+    let list = fs::read_to_string(format!("{CHECKOUT}/target/programs.json"))
+        .expect("run `cargo xtask programs` first");
     let list: Vec<serde_json::Value> = serde_json::from_str(&list).unwrap();
     let program = list.iter().find(|it| it["name"] == format!("{project}/unfenced"));
     let program = program.unwrap_or_else(|| panic!("`cargo xtask test --long` installs {project}"));

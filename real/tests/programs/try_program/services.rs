@@ -2,7 +2,7 @@
 
 #![cfg(all(target_os = "linux", target_arch = "x86_64"))]
 
-use crate::support::{BINARY, CommandOutput, ROOT, env_number};
+use crate::support::{BINARY, CHECKOUT, CommandOutput, ROOT, env_number};
 use serde::Deserialize;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -39,7 +39,7 @@ struct Case {
 }
 
 fn projects() -> Vec<Project> {
-    let list = std::fs::read_to_string(Path::new(ROOT).join("target/services.json"));
+    let list = std::fs::read_to_string(Path::new(CHECKOUT).join("target/services.json"));
     serde_json::from_str(&list.expect("run `cargo xtask programs` first")).unwrap()
 }
 

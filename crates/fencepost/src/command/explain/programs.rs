@@ -136,13 +136,13 @@ mod tests {
     #[test]
     fn the_manual_names_every_finding_fault_and_key() {
         let manual = concat!(
-            include_str!("../../../../../docs/try-reference.md"),
-            include_str!("../../../../../docs/try-workers.md")
+            include_str!("../../../../../real/docs/try-reference.md"),
+            include_str!("../../../../../real/docs/try-workers.md")
         );
         for page in pages().iter().chain(&keys()).filter(|page| page.category != Category::TryTerm) {
             assert!(
                 manual.contains(&format!("`{}`", page.name)),
-                "docs/try-reference.md lacks `{}`",
+                "real/docs/try-reference.md lacks `{}`",
                 page.name
             );
         }

@@ -135,7 +135,7 @@ pub fn section() -> Markup {
                     th scope="row" { (bug.release) small { (bug.language) } }
                     td data-label="Bug" { (prose(bug.cause)) " " (prose(bug.documented)) }
                     td data-label="Way round" { (prose(bug.way_round)) }
-                    td data-label="Without fencepost" { code { "sh systems/libraries/show-bugs.sh " (bug.library) } }
+                    td data-label="Without fencepost" { code { "sh real/systems/libraries/show-bugs.sh " (bug.library) } }
                 } } }
             }
         }

@@ -22,7 +22,7 @@ struct Example {
 }
 
 pub fn program(name: &str) -> ProgramCommand {
-    let list = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../target/programs.json");
+    let list = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../target/programs.json");
     let list = std::fs::read_to_string(list).expect("run `cargo xtask programs` first");
     let examples: Vec<Example> = serde_json::from_str(&list).expect("the list of programs is valid JSON");
     let example =

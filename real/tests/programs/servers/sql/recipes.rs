@@ -10,8 +10,8 @@ use fencepost_lock::{CheckResult, Resource, ResourceOperation, ResourceReply, Re
 use fencepost_model::{Gate, LockId, Span, Token};
 use fencepost_try::store::{ServerKind, StoreLink};
 
-const VERSION_CHECK: &str = include_str!("../../../../crates/fencepost-report/src/recipe/version_sql.py");
-const FENCE: &str = include_str!("../../../../crates/fencepost-report/src/recipe/fence_sql.py");
+const VERSION_CHECK: &str = include_str!("../../../../../crates/fencepost-report/src/recipe/version_sql.py");
+const FENCE: &str = include_str!("../../../../../crates/fencepost-report/src/recipe/fence_sql.py");
 
 /// The check that tutorials usually teach.
 const WRITES_ALONE: &str = r#"
