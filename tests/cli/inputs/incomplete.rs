@@ -41,9 +41,9 @@ fn reports_on_a_killed_run_say_what_is_missing() {
 #[test]
 fn runs_that_were_not_made_are_not_compared() {
     let project = project();
-    let parts = ["not in that run: s/b", "7 of 8 runs are missing", "::warning title=killed is incomplete"];
-    let text = project.run("run s.toml --against killed --format github").expect(0, &parts);
-    assert!(!text.contains("WORSE"), "{text}");
+    project.run("run s.toml --against killed").expect(254, &["not a whole run", "7 of 8 runs are missing"]);
+    project.run("run s.toml --grid --against whole").expect(254, &["`whole` has no margins", "`--grid`"]);
+    project.run("run s.toml --against whole").expect(0, &["Against whole"]);
     project
         .run("report whole --against killed --summary")
         .expect(0, &["0 for the worse", "baseline is incomplete"]);

@@ -1,5 +1,6 @@
 //! The commands of the program, one file for each. The comments on commands and arguments are the text of `--help`.
 
+mod baseline;
 #[cfg(feature = "full")]
 pub(crate) mod check;
 pub(crate) mod compare;

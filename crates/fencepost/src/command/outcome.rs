@@ -1,6 +1,7 @@
 //! Writes the optional reports on finished runs: JUnit, GitHub annotations, and a comparison with stored
 //! results.
 
+use super::baseline::Baseline;
 use super::index;
 use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save, save_page};
@@ -11,7 +12,7 @@ use fencepost_report::grid::markdown;
 use fencepost_report::page::{DataSheets, LoadedRun, page};
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison, json};
-use fencepost_sweep::store::{Comparison, StoredRow, StoredSweep, find};
+use fencepost_sweep::store::{Comparison, StoredRow};
 use fencepost_sweep::{Catalogue, NotRepeated, Partition, Refused, Row, RunEvent, Summary, TextFile};
 use std::fs::OpenOptions;
 use std::io::Write;
@@ -28,12 +29,6 @@ pub(super) struct RequestedReports {
     against: Option<Baseline>,
 }
 
-struct Baseline {
-    name: String,
-    rows: Vec<StoredRow>,
-    stored: StoredSweep,
-}
-
 impl RequestedReports {
     /// Prepares the reports. Fails early if the earlier run to compare with cannot be read, or the JUnit file
     /// cannot be written.
@@ -43,8 +38,21 @@ impl RequestedReports {
         against: Option<&str>,
     ) -> Result<RequestedReports, Refused> {
         check_writable(&[junit])?;
-        let against = against.map(baseline).transpose()?;
+        let against = against.map(Baseline::open).transpose()?;
         Ok(RequestedReports { junit: junit.map(Path::to_owned), github, against })
+    }
+
+    /// Fails if there is an earlier run, and it has no margins.
+    pub fn require_search(&self) -> Result<(), Refused> {
+        let Some(baseline) = &self.against else { return Ok(()) };
+        let mut searches = baseline.rows.iter().flat_map(|row| &row.search);
+        if searches.any(|it| it.margin.is_some() && it.margins.is_empty()) {
+            let name = &baseline.name;
+            print_stderr(&format!(
+                "note: `{name}` comes from an older search, so its margins are not compared\n"
+            ));
+        }
+        baseline.require_search()
     }
 
     /// Reads the earlier run for a page; `None` if there is none.
@@ -64,11 +72,8 @@ impl RequestedReports {
             return String::new();
         };
         let mut text = comparison(compared, &baseline.name);
-        for (whose, rows) in [("that", &baseline.rows[..]), ("this", verdict.rows)] {
-            text.extend(
-                missing_runs(rows)
-                    .map(|it| format!("Note     in {whose} run, {it}; they are not compared\n")),
-            );
+        if let Some(missing) = missing_runs(verdict.rows) {
+            text += &format!("Note     in this run, {missing}; they are not compared\n");
         }
         text
     }
@@ -96,27 +101,11 @@ impl RequestedReports {
                 review.line = line_of_setting(&text, &review.variant, &review.what).unwrap_or(review.line);
             }
             print_data(&ci::annotations(&remarks, &file_in_repository));
-            self.against.iter().for_each(|it| print_data(&ci::missing_runs_annotation(&it.rows, &it.name)));
             print_data(&ci::missing_runs_annotation(verdict.rows, "this run"));
             append_to_job_summary(&summary());
         }
         self.junit.iter().try_for_each(|path| save(path, &verdict.junit()))
     }
-}
-
-fn baseline(run: &str) -> Result<Baseline, Refused> {
-    let stored = find(Some(run))?;
-    let whole = stored.count_runs()?;
-    let name = stored.dir.display().to_string();
-    if stored.head.finished.is_none() {
-        print_stderr(&format!("note: `{name}` is incomplete, so only a part of it is compared\n"));
-    }
-    if whole.rows.iter().flat_map(|row| &row.search).any(|it| it.margin.is_some() && it.margins.is_empty()) {
-        print_stderr(&format!(
-            "note: `{name}` comes from an older search, so its margins are not compared\n"
-        ));
-    }
-    Ok(Baseline { name, rows: whole.rows, stored })
 }
 
 /// Returns a file's path relative to the root of the repository. `None` if there is no such file.

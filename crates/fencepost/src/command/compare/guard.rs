@@ -6,7 +6,6 @@ use fencepost_job::file::{LoadedJob, read_text};
 use fencepost_job::guard::writing::Accept;
 use fencepost_job::guard::{Baseline, Guard};
 use fencepost_report::floor_failure;
-use fencepost_sweep::store::find;
 use fencepost_sweep::{Catalogue, Refused};
 use std::path::Path;
 
@@ -46,9 +45,8 @@ fn baseline(run: &str) -> Result<Baseline, Refused> {
     if Path::new(run).extension().is_some_and(|it| it == "toml") {
         return Err(refusal());
     }
-    let stored = find(Some(run))?;
-    let is_whole = stored.head.finished.as_ref().is_some_and(|end| !end.stopped);
-    let answer = stored.answer::<JobAnswer>()?.filter(|_| is_whole).ok_or_else(refusal)?;
+    let stored = crate::command::baseline::Baseline::open(run)?.stored;
+    let answer = stored.answer::<JobAnswer>()?.ok_or_else(refusal)?;
     let limits = answer.named_limits();
     Ok(answer.guard.ok_or_else(refusal)?.locks.into_iter().zip(limits).collect())
 }

@@ -66,6 +66,9 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
         return verify_parts::merge(files, &folders, args).inspect(|_| remove_downloads());
     }
     let parts = open_parts(&folders)?;
+    if parts.iter().any(|part| part.head.asked.grid) {
+        reports.require_search()?;
+    }
     let run = merge_parts(&parts, &args.out, &CommandStart::now().token())?;
     remove_downloads();
     let whole = run.count_runs()?;

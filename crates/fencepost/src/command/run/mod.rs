@@ -65,6 +65,9 @@ fn prepare(
     options.watch = Some(supervision.watch(options.threads()));
     let github = args.format == Some(RunFormat::Github);
     let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
+    if args.grid {
+        reports.require_search()?;
+    }
     let asked = StoredRequest { grid: args.grid, ask: args.ask, ..StoredRequest::of(&args.request(), seeds) };
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &supervision.began().at());
     args.monitoring.check()?;
