@@ -134,6 +134,7 @@ fn word(noun: WordKind, vocabulary: &Vocabulary) -> Value {
     known.dedup();
     let pattern = match noun {
         _ if !known.is_empty() => return json!({ "type": "string", "enum": known }),
+        WordKind::Run => "^.+@[0-9]+$",
         WordKind::Client => "^c[1-9][0-9]*$",
         WordKind::Owner => "^c[1-9][0-9]*\\.[1-9][0-9]*$",
         WordKind::CancelTarget => "^(client|c[1-9][0-9]*(\\.[1-9][0-9]*)?)$",
