@@ -142,7 +142,13 @@ impl<'a> Reader<'a> {
                     let mut valid: Vec<&str> = SOMETIMES_EVENTS.iter().map(|(event, _)| *event).collect();
                     valid.push("fired:<fault>");
                     let span = word.span.clone();
-                    self.errors.add_unknown("unknown-sight", span, word.text, &valid, "what can be seen is");
+                    self.errors.add_unknown(
+                        "unknown-condition",
+                        span,
+                        word.text,
+                        &valid,
+                        "the conditions are",
+                    );
                 }
             }
         }
