@@ -6,7 +6,7 @@ use fencepost_model::property_name;
 use fencepost_report::stored;
 use fencepost_report::width::two_columns;
 use fencepost_sweep::store::{REPORTS, list_stored_runs};
-use fencepost_sweep::{Catalogue, Refused};
+use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
 use std::path::Path;
 
 #[derive(Debug, Args)]
@@ -14,8 +14,8 @@ pub(crate) struct ListArgs {
     /// Kind of items
     #[arg(value_enum, default_value_t = Kind::Scenarios)]
     pub kind: Kind,
-    /// For scenarios: suite to list, such as `zoo` [default: the classics and your own]
-    pub suite: Option<String>,
+    /// For scenarios: a suite such as `zoo`, a word to search for, or `all` [default: the classics and your own]
+    pub word: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
@@ -31,6 +31,8 @@ pub(crate) enum Kind {
     Jobs,
 }
 
+/// The word that every scenario matches.
+const ALL: &str = "all";
 const CLASSICS: &str = "classics";
 /// The name and summary of each built-in scenario suite except `classics`. By default, `fencepost list` shows
 /// this summary instead of the suite's scenarios.
@@ -48,7 +50,7 @@ const OTHERS: &[(&str, &str)] = &[
 
 pub(crate) fn list(catalogue: &Catalogue, args: &ListArgs) -> Result<String, Refused> {
     match args.kind {
-        Kind::Scenarios => scenarios(catalogue, args.suite.as_deref()),
+        Kind::Scenarios => scenarios(catalogue, args.word.as_deref()),
         Kind::Locks => Ok(table(catalogue.descriptors().map(|lock| (lock.name, lock.about)))),
         Kind::Presets => Ok(table(catalogue.presets().iter().map(|preset| (preset.name, preset.about)))),
         Kind::Properties => Ok(table(property_name::PROPERTIES.iter().copied())),
@@ -68,8 +70,7 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
     let mut folders = index.folders();
     if let Some(suite) = suite {
         if !folders.contains(&suite) {
-            let help = format!("the suites are {}", folders.join(", "));
-            return Err(Refused::no_such("suite", suite, folders, &help));
+            return search(catalogue, &index, suite);
         }
         folders = vec![suite];
     }
@@ -99,6 +100,24 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
         text += "Next  fencepost list scenarios zoo\n      fencepost run pause-past-lease\n";
     }
     Ok(text)
+}
+
+/// Lists the scenarios that have a word in their name, title, description or cure, whatever its letter case.
+fn search(catalogue: &Catalogue, index: &ScenarioIndex, word: &str) -> Result<String, Refused> {
+    let (wanted, vocabulary) = (word.to_lowercase(), catalogue.vocabulary());
+    let mut rows = Vec::new();
+    for source in index.sources() {
+        let scenario = source.parse(&vocabulary)?;
+        let text = format!("{}\n{}\n{}\n{}", scenario.id, scenario.title, scenario.about, scenario.cure);
+        if wanted == ALL || text.to_lowercase().contains(&wanted) {
+            rows.push((scenario.id, scenario.title));
+        }
+    }
+    if rows.is_empty() {
+        let help = format!("no scenario mentions it either; the suites are {}", index.folders().join(", "));
+        return Err(Refused::no_such("suite", word, index.folders(), &help));
+    }
+    Ok(table(rows))
 }
 
 fn runs() -> Result<String, Refused> {
@@ -140,8 +159,19 @@ mod tests {
         for (suite, _) in OTHERS {
             assert!(scenarios(&catalogue, Some(suite)).is_ok(), "{suite}");
         }
-        let wrong = scenarios(&catalogue, Some("zo")).expect_err("there is no such suite");
+        let wrong = scenarios(&catalogue, Some("zooo")).expect_err("there is no such suite");
         assert!(wrong.to_string().contains("did you mean `zoo`?"), "{wrong}");
+    }
+
+    #[test]
+    fn a_word_finds_scenarios_in_every_suite() {
+        let catalogue = crate::catalogue();
+        let found = |word| scenarios(&catalogue, Some(word)).unwrap_or_else(|refused| panic!("{refused}"));
+        let deadlocks = found("Deadlock");
+        assert!(deadlocks.contains("  deadlock-unseen "), "{deadlocks}");
+        assert!(!deadlocks.contains("  pause-past-lease "), "{deadlocks}");
+        let all = found("all");
+        assert!(all.contains("  deadlock-unseen ") && all.contains("  pause-past-lease "), "{all}");
     }
 
     #[test]
