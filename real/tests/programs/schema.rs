@@ -57,6 +57,7 @@ fn what_is_wrong_does_not_fit() {
     let right = "title = \"t\"\nlocks = [\"redis\"]\n";
     let fault = |what: &str| format!("{right}[[fault]]\nat = \"5s\"\n{what}\n");
     assert_eq!(error_text(&of_vocabulary(), &fault("kill = { who = \"c1\" }")), "");
+    assert_eq!(error_text(&of_vocabulary(), &format!("{right}drawn-as = 'pause-past-lease@17'")), "");
     for wrong in [
         "locks = [\"redis\"]\n".to_owned(),
         "title = \"t\"\nlocks = [\"redsi\"]\n".to_owned(),
