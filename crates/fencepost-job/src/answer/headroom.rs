@@ -3,7 +3,7 @@
 use super::JobAnswer;
 use crate::changes::steps::Steps;
 use crate::file::LoadedJob;
-use crate::headroom_search::{HeadroomOptions, HeadroomResult, search};
+use crate::headroom_search::{HeadroomOptions, HeadroomResult, LockSearch, search};
 use crate::margins::hazard::{HazardFacts, scenarios_of, stated_amount};
 use crate::margins::hazard_result::HazardResult;
 use crate::margins::headroom::Headroom;
@@ -37,24 +37,6 @@ pub struct FaultHeadroom {
 impl FaultHeadroom {
     pub fn is_enough(&self) -> bool {
         matches!(self.headroom, Headroom::Left(_) | Headroom::Unlimited)
-    }
-}
-
-/// The outcome of the search for the headroom of one lock.
-pub(crate) enum LockSearch {
-    /// The file has no floor and no measurement that needs a search.
-    NotNeeded,
-    /// The fault-free run could not be set up.
-    Refused(Refused),
-    Done(Box<HeadroomResult>),
-}
-
-impl LockSearch {
-    fn result(&self) -> Option<&HeadroomResult> {
-        match self {
-            LockSearch::Done(result) => Some(result),
-            LockSearch::NotNeeded | LockSearch::Refused(_) => None,
-        }
     }
 }
 

@@ -22,7 +22,7 @@ use crate::margins::study::Study;
 use crate::trials::restore::Goal;
 use fencepost_model::{Hazard, Tolerance, UnusedValue};
 use fencepost_scenario::{Advice, Scenario};
-use fencepost_sweep::{Catalogue, ReplayError, StopFlag};
+use fencepost_sweep::{Catalogue, Refused, ReplayError, StopFlag};
 
 /// The tolerance and the headroom of one lock.
 pub struct HeadroomResult {
@@ -38,6 +38,24 @@ pub struct HeadroomResult {
     /// The values of the file that could change the result, but were left out or replaced.
     pub not_as_given: Vec<UnusedValue>,
     pub stopped: bool,
+}
+
+/// The outcome of the search for the headroom of one lock.
+pub(crate) enum LockSearch {
+    /// The file has no floor and no measurement that needs a search.
+    NotNeeded,
+    /// The fault-free run could not be set up.
+    Refused(Refused),
+    Done(Box<HeadroomResult>),
+}
+
+impl LockSearch {
+    pub(crate) fn result(&self) -> Option<&HeadroomResult> {
+        match self {
+            LockSearch::Done(result) => Some(result),
+            LockSearch::NotNeeded | LockSearch::Refused(_) => None,
+        }
+    }
 }
 
 impl HeadroomResult {
