@@ -78,6 +78,17 @@ fn advice_files_are_listed_as_jobs_and_files_of_other_tools_are_not() {
 }
 
 #[test]
+fn only_a_stored_run_hides_the_job_files_in_its_folder() {
+    let project = TempProject::new();
+    project.run("run pause-past-lease/fenced --seeds 1 --out stored").expect(0, &[]);
+    project.write("worker/run.json", r#"{"format": 1, "command": "work"}"#);
+    for folder in ["stored", "worker"] {
+        project.write(&format!("{folder}/lock.toml"), "lock = 'redis'\njob.work = '1s'");
+    }
+    assert_eq!(project.run("list jobs").stdout, "worker/lock.toml\n");
+}
+
+#[test]
 fn the_workflow_fits_what_the_repository_has() {
     for (file, text, kind) in [
         ("billing/export.toml", "lock = 'redis'\njob.work = '1s'", "job"),

@@ -55,6 +55,13 @@ impl StoredSweep {
         Ok(StoredSweep { dir: dir.to_owned(), head: versioned(&path, &text)? })
     }
 
+    /// Whether a folder holds a stored run of any format, and not another program's `run.json`.
+    pub fn is_in(dir: &Path) -> bool {
+        let text = fs::read(dir.join(RUN_FILE)).unwrap_or_default();
+        let head: serde_json::Value = serde_json::from_slice(&text).unwrap_or_default();
+        head["format"].is_u64() && head["asked"].is_object() && head["rows"].is_array()
+    }
+
     /// Every run, in the order in which they are stored.
     pub fn runs(&self) -> Result<StoredRuns, Refused> {
         let path = self.dir.join(RUNS_FILE);

@@ -2,7 +2,7 @@
 
 use fencepost_job::file::{is_job, keys, skimmed};
 use fencepost_sweep::Refused;
-use fencepost_sweep::store::RUN_FILE;
+use fencepost_sweep::store::StoredSweep;
 use std::path::Path;
 
 const OTHER_PEOPLES_FOLDERS: [&str; 5] = ["target", "build", "node_modules", "vendor", "venv"];
@@ -22,7 +22,7 @@ fn below(prefix: &str) -> Vec<String> {
         let is_own =
             !OTHER_PEOPLES_FOLDERS.contains(&&*name) && (!name.starts_with('.') || name == ".config");
         let is_folder = entry.file_type().is_ok_and(|it| it.is_dir());
-        if is_folder && is_own && !entry.path().join(RUN_FILE).exists() {
+        if is_folder && is_own && !StoredSweep::is_in(&entry.path()) {
             all.extend(below(&format!("{prefix}{name}/")));
         } else if name.ends_with(".toml") && is_job(&entry.path()) && names_a_lock(&entry.path()) {
             all.push(format!("{prefix}{name}"));
