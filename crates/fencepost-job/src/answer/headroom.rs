@@ -16,8 +16,8 @@ use fencepost_explore::tolerance::PlaceSample;
 use fencepost_model::number_text::counted;
 use fencepost_model::{Hazard, Span};
 use fencepost_scenario::Advice;
+use fencepost_sweep::ReplayError;
 use fencepost_sweep::store::SettingChange;
-use fencepost_sweep::{Refused, ReplayError};
 use serde::{Deserialize, Serialize};
 use std::num::NonZero;
 
