@@ -68,5 +68,5 @@ fn tokio_md_in_prose(urls: [&str; 3], error: AcquireError) -> Result<bool, Box<d
     let _ = LockSetup::custom_sentinel(sentinels()?, FailoverSettings::default(), RedisLock::new)?;
     let _ = LockSetup::custom_redlock(urls, RedlockSettings::default(), RedlockLock::new)?;
     let _ = (Locks::wait_for_releases, LockGuard::check, WaitBy::Notice);
-    Ok(matches!(error, AcquireError::ReservedName { .. } | AcquireError::Stopped { .. } | AcquireError::Unknown { .. }))
+    Ok(matches!(error, AcquireError::ReservedName { .. } | AcquireError::Stopped | AcquireError::Unknown { .. }))
 }

@@ -35,7 +35,7 @@ impl Table {
                     });
             let is_header =
                 are_names && has(&[Role::Op, Role::Message]) && has(&[Role::Who, Role::Time, Role::Date]);
-            is_header.then(|| Table { separator, columns: cells })
+            is_header.then_some(Table { separator, columns: cells })
         })
     }
 
