@@ -225,6 +225,8 @@ fn a_cell_says_held_only_if_its_faults_struck_and_clients_competed() {
 #[test]
 fn asking_needs_no_expectations_and_files_keep_their_exit_codes() {
     let project = project(REDIS, LONG_PAUSE);
+    // Format 2 has an expectation built in: it allows outages.
+    project.write("s.toml", project.read("s.toml").replace("format = 2\n", ""));
     for grid in ["", "--grid"] {
         project.run(&format!("run s.toml {grid}")).expect(1, &["UNEXPECTED", "add `--ask`"]);
         let text = project.run(&format!("run s.toml --ask {grid}")).expect(0, &["answered"]);

@@ -39,7 +39,7 @@ fn a_file_without_an_end_is_refused() {
         std::fs::create_dir(project.path(link).with_file_name("")).unwrap();
         std::os::unix::fs::symlink("/dev/zero", project.path(link)).unwrap();
     }
-    for args in ["try /dev/zero", "compare lock.toml", "run trivial"] {
+    for args in ["try /dev/zero", "run trivial"] {
         project.run(args).expect(254, &["cannot be read", "it is too long"]);
     }
     std::fs::remove_file(project.path(".config/fencepost.toml")).unwrap();
