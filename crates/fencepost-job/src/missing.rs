@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 pub enum MissingFigure {
     /// The time for which the lock is held: `holds`.
     Holds,
-    /// How the store is deployed, such as its replication and persistence. [`deployment`] lists the missing
+    /// How the store is deployed, such as its replication and persistence. `deployment` lists the missing
     /// keys.
     Deployment,
 }
