@@ -160,7 +160,8 @@ fn cargo_target_exists(command: &str) -> bool {
     let file = |path: String| ["", "real"].iter().any(|it| Path::new(ROOT).join(it).join(&path).is_file());
     match words.as_slice() {
         ["cargo", "xtask", task, flags @ ..] => {
-            let tasks = std::fs::read_to_string(Path::new(ROOT).join("crates/xtask/src/main.rs")).unwrap();
+            let sources = files_in(&Path::new(ROOT).join("crates/xtask/src"), ".rs");
+            let tasks = String::from_iter(sources.into_iter().map(|(_, text)| text));
             let (first, rest) = task.split_at(1);
             let has = |flag: &&str| {
                 tasks.contains(&format!(" {}:", flag.trim_start_matches("--").replace('-', "_")))
