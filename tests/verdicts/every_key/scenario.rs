@@ -142,9 +142,9 @@ fn values(path: &str) -> [&'static str; 2] {
         ("fault.at-point", _) => ["{ kind = 'send' }", "{ kind = 'deliver' }"],
         (
             _,
-            "format" | "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth" | "effort"
-            | "seed",
+            "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth" | "effort" | "seed",
         ) => ["1", "2"],
+        (_, "format") => ["2", "3"],
         (_, "title" | "about" | "cure") => ["'one'", "'another'"],
         (_, "lock") => ["'redis'", "'redlock'"],
         (_, "settings") => ["{ ttl = '1s' }", "{ ttl = '300ms' }"],
@@ -199,6 +199,7 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
             &scenario.about,
             &scenario.cure,
             scenario.expect.unasked_of(&scenario.variants[0]),
+            scenario.expect.may_violate("it", "keeps-serving"),
             scenario.expect.accepted_margin
         )
     );

@@ -65,7 +65,7 @@ pub fn render(root: &Path, cases: &[Case]) -> io::Result<BTreeMap<PathBuf, Strin
                 }
             }
         };
-        let report = page.folder().trim_start_matches("reports/");
+        let report = page.folder().trim_start_matches("real/reports/");
         let index = with_navigation(&parts::document(title, &body), report)?;
         files.insert(root.join(page.folder()).join("index.html"), index);
     }
