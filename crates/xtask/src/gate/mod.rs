@@ -34,10 +34,11 @@ pub fn run(root: &Path, parts: &[Part], partition: Partition, log: Option<&Path>
     let is_wanted = |step: &&Step| parts.contains(&step.part) && (partition.is_first() || is_shared(step));
     let steps = Vec::from_iter(STEPS.iter().filter(is_wanted));
     let actions = Vec::from_iter(steps.iter().map(|step| &step.action));
-    let rows: Vec<StepResult> = std::thread::scope(|scope| {
+    let mut rows: Vec<StepResult> = std::thread::scope(|scope| {
         scope.spawn(|| head_start::compile(root, &actions));
         steps.iter().map(|step| gate.announce_and_run(step, log)).collect()
     });
+    rows.sort_by_key(|row| Part::ALL.iter().position(|part| part.word() == row.part));
     summary::finish(&rows, &gate.needs)
 }
 
