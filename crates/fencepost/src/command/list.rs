@@ -102,13 +102,13 @@ fn scenarios(catalogue: &Catalogue, suite: Option<&str>) -> Result<String, Refus
     Ok(text)
 }
 
-/// Lists the scenarios that have a word in their name, title, description or cure, whatever its letter case.
+/// Lists the scenarios that have a word in their name or their file, whatever its letter case.
 fn search(catalogue: &Catalogue, index: &ScenarioIndex, word: &str) -> Result<String, Refused> {
     let (wanted, vocabulary) = (word.to_lowercase(), catalogue.vocabulary());
     let mut rows = Vec::new();
     for source in index.sources() {
         let scenario = source.parse(&vocabulary)?;
-        let text = format!("{}\n{}\n{}\n{}", scenario.id, scenario.title, scenario.about, scenario.cure);
+        let text = format!("{}\n{}", scenario.id, scenario.text());
         if wanted == ALL || text.to_lowercase().contains(&wanted) {
             rows.push((scenario.id, scenario.title));
         }
