@@ -22,13 +22,13 @@ pub fn breaks_of_lock_project(release: &Release) -> Vec<Break> {
     errors.into_iter().map(|errors| Break::new(PROGRAMS[0], errors)).collect()
 }
 
-/// Checks each program as its owner does: with cargo, and without madsim.
+/// Checks each program with cargo, and without madsim. That leaves out the benchmark of `openraft`, which calls madsim.
 pub fn breaks_with_cargo(release: &Release) -> Vec<Break> {
     let project = unpacked(release);
     let check = |program: &str| {
         // Today's versions of the dependencies are the ones that are already compiled.
         project.write(&format!("{program}/Cargo.lock"), std::fs::read(format!("{ROOT}/Cargo.lock")).unwrap());
-        let mut cargo = cargo_without_madsim(&project.path(program), "check --all-targets");
+        let mut cargo = cargo_without_madsim(&project.path(program), "check --bins --tests --examples");
         let output = CommandOutput::of(&mut cargo);
         (output.code != 0).then(|| Break::new(program, output.stderr))
     };
