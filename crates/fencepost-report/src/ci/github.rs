@@ -88,9 +88,9 @@ fn shortened(story: &str, command: &str) -> String {
     format!("{}{GAP}{}{command}", &story[..head], &story[head.max(story.len() - tail)..])
 }
 
-/// Returns a warning if `rows` lack runs, and else nothing. `whose` names them, such as `this run`.
-pub fn missing_runs_annotation(rows: &[StoredRow], whose: &str) -> String {
-    let warning = |missing| annotation_at("warning", None, 1, &format!("{whose} is incomplete"), missing, "");
+/// Returns a warning if `rows` lack runs, and else nothing.
+pub fn missing_runs_annotation(rows: &[StoredRow]) -> String {
+    let warning = |missing| annotation_at("warning", None, 1, "this run is incomplete", missing, "");
     missing_runs(rows).as_deref().map(warning).unwrap_or_default()
 }
 

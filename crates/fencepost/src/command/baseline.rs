@@ -1,5 +1,6 @@
 //! The stored run that `--against` names. Whatever it lacks could get worse unnoticed, so it has to be whole.
 
+use crate::output::print_stderr;
 use fencepost_report::stored::missing_runs;
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::{StoredRow, StoredSweep, find};
@@ -30,6 +31,13 @@ impl Baseline {
 
     /// Fails unless the baseline has searched for margins, as a run with `--grid` does.
     pub fn require_search(&self) -> Result<(), Refused> {
+        let mut searches = self.rows.iter().flat_map(|row| &row.search);
+        if searches.any(|it| it.margin.is_some() && it.margins.is_empty()) {
+            let name = &self.name;
+            print_stderr(&format!(
+                "note: `{name}` comes from an older search, so its margins are not compared\n"
+            ));
+        }
         if self.stored.head.asked.grid || self.rows.iter().any(|row| row.search.is_some()) {
             return Ok(());
         }

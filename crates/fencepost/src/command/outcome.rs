@@ -44,15 +44,7 @@ impl RequestedReports {
 
     /// Fails if there is an earlier run, and it has no margins.
     pub fn require_search(&self) -> Result<(), Refused> {
-        let Some(baseline) = &self.against else { return Ok(()) };
-        let mut searches = baseline.rows.iter().flat_map(|row| &row.search);
-        if searches.any(|it| it.margin.is_some() && it.margins.is_empty()) {
-            let name = &baseline.name;
-            print_stderr(&format!(
-                "note: `{name}` comes from an older search, so its margins are not compared\n"
-            ));
-        }
-        baseline.require_search()
+        self.against.iter().try_for_each(Baseline::require_search)
     }
 
     /// Reads the earlier run for a page; `None` if there is none.
@@ -101,7 +93,7 @@ impl RequestedReports {
                 review.line = line_of_setting(&text, &review.variant, &review.what).unwrap_or(review.line);
             }
             print_data(&ci::annotations(&remarks, &file_in_repository));
-            print_data(&ci::missing_runs_annotation(verdict.rows, "this run"));
+            print_data(&ci::missing_runs_annotation(verdict.rows));
             append_to_job_summary(&summary());
         }
         self.junit.iter().try_for_each(|path| save(path, &verdict.junit()))
