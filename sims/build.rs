@@ -3,9 +3,9 @@
 use std::path::Path;
 use std::{env, fs, io};
 
-/// Scenario folders that are not embedded in the binary: locally saved regressions, and what an older checkout installed
-/// for its example programs.
-const LEFT_OUT: [&str; 4] = ["programs", "regressions", "services", "stores"];
+/// Scenario folders that are not embedded in the binary: locally saved regressions, the suite that users copy, and what
+/// an older checkout installed for its example programs.
+const LEFT_OUT: [&str; 5] = ["programs", "regressions", "services", "stores", "team"];
 
 fn main() -> io::Result<()> {
     // Only the simulator needs the lists. A vendored copy of this package has no `../scenarios`.
@@ -24,6 +24,7 @@ fn main() -> io::Result<()> {
             suites.push(name);
         }
     }
+    println!("cargo::rerun-if-changed=../scenarios/team");
     suites.sort();
     write_list("suites.rs", &suites, r#"("{}", include_dir!("$CARGO_MANIFEST_DIR/../scenarios/{}"))"#)?;
 

@@ -67,6 +67,13 @@ const SYSTEMS: &[shared::system_parts::Systems] = include!(concat!(env!("OUT_DIR
 #[cfg(feature = "simulator")]
 pub const EXPLANATIONS: &[&str] = include!(concat!(env!("OUT_DIR"), "/explanations.rs"));
 
+/// The name and the text of each file of the suite that a team starts from. It is copied, and so not built in.
+#[cfg(feature = "simulator")]
+pub fn team_suite() -> impl Iterator<Item = (&'static std::path::Path, &'static str)> {
+    static FILES: Dir<'_> = include_dir!("$CARGO_MANIFEST_DIR/../scenarios/team");
+    FILES.files().map(|file| (file.path(), file.contents_utf8().expect("TOML is UTF-8")))
+}
+
 /// Returns all locks, workloads, presets and scenarios that ship.
 #[cfg(feature = "simulator")]
 pub fn catalogue() -> Catalogue {

@@ -1,7 +1,31 @@
 //! Helpers for acquiring a lock: retrying after a pause, and cleaning up after an abandoned attempt.
 
-use fencepost_lock::{Acquired, Env};
-use fencepost_model::{Mono, Refusal, Span};
+use fencepost_lock::{AcquireRequest, Acquired, AnyProof, Env};
+use fencepost_model::{Mode, Mono, Refusal, Span};
+use std::sync::Arc;
+
+/// An acquire whose requests end with the caller's patience. Those of a try-lock get a time-out of their own.
+pub(crate) struct TimedAcquire {
+    pub name: Arc<str>,
+    pub mode: Mode,
+    pub held: Option<AnyProof>,
+    /// The end of waiting for a holder.
+    pub wait_until: Mono,
+    /// The end of waiting for the servers.
+    pub answer_by: Mono,
+    /// Whether the caller waits for a holder at all.
+    pub waits: bool,
+}
+
+impl TimedAcquire {
+    pub fn begin(env: &impl Env, ask: AcquireRequest, call_timeout: Span) -> TimedAcquire {
+        let AcquireRequest { name, mode, wait_until, held } = ask;
+        let now = env.mono();
+        let waits = now < wait_until;
+        let answer_by = if waits { wait_until } else { now + call_timeout };
+        TimedAcquire { name, mode, held, wait_until, answer_by, waits }
+    }
+}
 
 /// Sleeps for a random time before a retry. Returns `false` immediately if the retry would miss the deadline
 /// `until`.

@@ -64,31 +64,37 @@ pub(super) async fn read_twice<E: ObservedEnv>(
     guard.read().await.map(drop)
 }
 
+/// Ends an iteration. It counts as a finished job if its work is `done` and committed.
 pub(super) async fn give_all_back<E: ObservedEnv>(owner: &Owner<E>, mut held: Vec<Guard<'_, E>>, done: bool) {
+    let mut is_finished = done;
     while let Some(guard) = held.pop() {
-        give_back(owner, guard, done).await;
+        is_finished &= give_back(owner, guard, done).await;
+    }
+    if is_finished {
+        owner.finish_job();
     }
 }
 
 /// Releases the lock, and commits the tenure's transaction, if any, or rolls it back unless `done`. The plan
 /// decides which comes first. Even a lost lock is released, because the store may still have it.
-pub(super) async fn give_back<E: ObservedEnv>(owner: &Owner<E>, guard: Guard<'_, E>, done: bool) {
+/// Returns whether the work is done and committed.
+pub(super) async fn give_back<E: ObservedEnv>(owner: &Owner<E>, guard: Guard<'_, E>, done: bool) -> bool {
     let transaction = guard.transaction();
     if owner.plan().commit == Commit::AfterRelease {
         guard.release().await;
-        if let Some(transaction) = transaction {
-            match done {
-                true => drop(transaction.commit().await),
-                false => transaction.roll_back().await,
-            }
+        let Some(transaction) = transaction else { return done };
+        if done {
+            return transaction.commit().await.is_ok();
         }
-        return;
+        transaction.roll_back().await;
+        return false;
     }
     let committed = done && guard.commit().await.is_ok();
     if let Some(transaction) = transaction.filter(|_| !committed) {
         transaction.roll_back().await;
     }
     guard.release().await;
+    committed
 }
 
 /// Randomly chooses the locks to take next, and their order. Uses no random numbers if there is no choice.

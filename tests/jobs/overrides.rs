@@ -2,7 +2,7 @@
 
 use super::{annotations, edit};
 use crate::support::{CATALOGUE, TempProject};
-use fencepost_job::file::LoadedJob;
+use fencepost_sweep::job_file::LoadedJob;
 
 const FILE: &str = "lock.toml";
 const REFERENCE: &str = "{ from = 'app.yml', key = 'export.leaseTime' }";
@@ -21,7 +21,8 @@ fn has_second_place(files: &[(&str, &str)], more_keys: &str, value: &str) -> boo
     let project = project();
     edit(&project, FILE, "leaseTime' }", &format!("leaseTime'{more_keys} }}"));
     files.iter().for_each(|(name, text)| project.write(name, text.replace("VALUE", value)));
-    LoadedJob::read(&CATALOGUE, &project.path(FILE)).unwrap().has_overrides()
+    let job = LoadedJob::read(&CATALOGUE.vocabulary(), &project.path(FILE)).unwrap();
+    job.placed_locks().iter().any(|it| it.overridden.is_some()) || !job.unchecked.is_empty()
 }
 
 #[test]

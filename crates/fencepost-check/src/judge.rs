@@ -4,13 +4,14 @@ use crate::measure::{Measures, Meter};
 use crate::outage::{Askers, Outages, changed_locks};
 use crate::property::{EventSource, Properties, RunEnd};
 use crate::sometimes::MetConditions;
+use crate::waits::Waits;
 use crate::{Findings, LockState, Rules};
 use fencepost_model::property_name::{
     ELECTION_SAFETY, EXCLUSIVE_GRANT, LEADER_COMPLETENESS, LOG_MATCHING, STATE_MACHINE_SAFETY,
 };
 use fencepost_model::{
-    EndOfRun, Event, EventKind, Instant, Judgement, Roster, ServerReport, ServerReports, Span, StoreEvent,
-    UnclearReason, Verdict,
+    EndOfRun, Event, EventKind, Instant, Judgement, LogChange, Roster, ServerReport, ServerReports, Span,
+    StoreEvent, UnclearReason, Verdict,
 };
 use std::any::Any;
 use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
@@ -30,6 +31,7 @@ pub struct Judge {
     seen: MetConditions,
     outages: Outages,
     longest_outage: Span,
+    waits: Waits,
     meter: Option<Box<Meter>>,
 }
 
@@ -74,6 +76,7 @@ impl Judge {
             seen,
             outages,
             longest_outage,
+            waits: Waits::default(),
             meter: None,
         }
     }
@@ -150,7 +153,13 @@ impl Judge {
                 self.reported.insert(ServerReport::Holder)
             }
             (EventSource::Store, EventKind::Store(StoreEvent::Log { change, .. })) => {
-                self.reported.note(*change)
+                self.reported.note(*change);
+                if matches!(change, LogChange::Elected { .. }) {
+                    self.waits.note_election(&self.state);
+                }
+            }
+            (EventSource::Call | EventSource::Owner, EventKind::Client(client)) => {
+                self.waits.note(client, &self.state)
             }
             (EventSource::World, _) if self.state.rules().is_store_hidden => {
                 self.active &= !self.findings.give_up_unobserved(self.state.rules())
@@ -188,15 +197,17 @@ impl Judge {
         self.finish_measured(how, at).0
     }
 
-    /// Returns the verdicts, and the measurements if they were requested. The caller must fill in the message
-    /// and sync counts, because no event reports them.
+    /// Returns the verdicts, and the measurements if they were requested. The caller must fill in the counts
+    /// of messages, syncs and jobs, because no event reports them.
     pub fn finish_measured(mut self, how: EndOfRun, at: Instant) -> (Judgement, Option<Measures>) {
         self.close(how, at);
-        let measures = self.meter.map(|meter| meter.finish(&self.state));
+        let measures = self.meter.map(|meter| meter.finish(&self.state, self.waits.ready()));
         let longest_outage =
             self.outages.ongoing(at).map(|it| it.lasted).fold(self.longest_outage, Span::max);
         let judgement = Judgement {
             longest_outage,
+            work: self.waits.finish(&self.state),
+            quorum: self.state.rules().quorum,
             reported: self.reported,
             seen: self.seen.words(self.state.rules()),
             properties: self.findings.into_reports(),

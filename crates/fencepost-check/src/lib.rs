@@ -33,6 +33,7 @@ pub mod property;
 mod rules;
 mod sometimes;
 mod state;
+mod waits;
 
 #[doc(hidden)]
 pub use assumptions::{STOPPED_RENEWAL, UNCHECKED_RELEASE};

@@ -63,7 +63,8 @@ impl Needs {
         let awaits_standby = plan.variant.settings.get("replication") == Some(&"sync".into());
         let rounds = if has_leader { 3 } else { 1 + u64::from(awaits_standby) };
         // Other locks finish the attempt that they have begun, however impatient the caller is.
-        let patience = has_leader.then_some(("patience", plan.workload.patience));
+        let is_try_lock = plan.workload.patience == Span::ZERO;
+        let patience = (has_leader && !is_try_lock).then_some(("patience", plan.workload.patience));
         // A sync waits for the one that is under way.
         let request = latency.saturating_mul(2 + 2 * rounds) + sync.saturating_mul(2 * rounds);
         let contenders: u64 = plan.clients.iter().map(|client| client.owners.len() as u64).sum();

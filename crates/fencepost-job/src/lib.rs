@@ -4,7 +4,7 @@
 //!
 //! | module | contents |
 //! | --- | --- |
-//! | `request.rs`, `rows.rs`, `file/` | the question: a job and its locks, from the command line or a job file |
+//! | `request.rs`, `rows.rs`, `file_rows.rs` | the question: a job and its locks, from the command line or a job file |
 //! | `kind.rs`, `fix.rs`, `misfit.rs` | the kinds of job, each with its harm, its fixes, and the locks that cannot do it |
 //! | `scenarios/` | the only writer of a job's scenarios |
 //! | `margins/` | the faults that a lock tolerates |
@@ -17,7 +17,7 @@
 
 mod answer;
 mod changes;
-pub mod file;
+mod file_rows;
 mod fix;
 pub mod guard;
 pub mod headroom_search;

@@ -1,9 +1,8 @@
 //! A question about a job: its locks, where it comes from, and how much of the answer is wanted.
 
 use crate::changes::cures::with_cures;
-use crate::file::LoadedJob;
 use crate::guard::judge::Guard;
-use crate::guard::writing::{Accept, new_file, with_floors};
+use crate::guard::writing::{new_file, with_floors};
 use crate::kind::JobKind;
 use crate::margins::limits::LockLimits;
 use crate::misfit::{beyond_simulator, check_kinds};
@@ -11,8 +10,9 @@ use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::{Times, work_under};
 use fencepost_model::{Commit, FaultKind, Span};
-use fencepost_scenario::{Job, Variant, parse};
+use fencepost_scenario::{Accept, Job, Variant, parse};
 use fencepost_sweep::job::{apply_job, side_effects};
+use fencepost_sweep::job_file::LoadedJob;
 use fencepost_sweep::{Catalogue, Harm, Refused, SelectedScenario, Selection};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -66,7 +66,8 @@ impl Request {
     }
 
     pub fn of_file(catalogue: &Catalogue, guard: Guard) -> Result<Request, Refused> {
-        let (rows, mut notes) = (guard.job.rows(catalogue)?, guard.job.notes.clone());
+        let (rows, mut notes) =
+            (crate::file_rows::rows(&guard.job, &catalogue.vocabulary())?, guard.job.notes.clone());
         check_kinds(&rows)?;
         // A guard reports these places itself.
         notes.extend(guard.job.unchecked.iter().filter(|_| !guard.judges()).map(|it| it.sentence()));
@@ -133,7 +134,7 @@ impl Request {
     /// no job file can state, such as a planted bug.
     pub fn job_file(&self, catalogue: &Catalogue, path: &Path, limits: &[LockLimits]) -> Option<String> {
         let Source::Locks(text) = &self.source else { return None };
-        let job = LoadedJob::of_text(catalogue, path, text).ok()?;
+        let job = LoadedJob::of_text(&catalogue.vocabulary(), path, text).ok()?;
         with_floors(text, &job, limits, Accept::Stronger)
     }
 

@@ -118,6 +118,9 @@ pub trait ObservedEnv: Env {
     /// Reports that a guard was dropped without a release.
     fn report_abandoned(&self, tenure: TenureId);
 
+    /// Reports that an owner has done all steps of a job.
+    fn report_job(&self);
+
     /// Whether owners may start new acquires; `false` during the fault-free period at the end of a run.
     fn may_begin(&self) -> bool;
 

@@ -27,7 +27,8 @@ pub trait Lock: 'static {
     /// The data that the algorithm needs to extend and release a tenure.
     type Proof: 'static;
 
-    /// Asks for the lock until it is granted or refused, or until `wait_until` has passed.
+    /// Asks for the lock until it is granted or refused, or until `wait_until` has passed. If that has passed
+    /// already, this is a try-lock: it makes one whole attempt, and does not wait for a holder.
     fn acquire(&self, ask: AcquireRequest) -> impl Future<Output = Acquired<Self::Proof>>;
 
     /// Asks to keep the lock for another full lease.

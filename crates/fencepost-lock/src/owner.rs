@@ -56,6 +56,11 @@ impl<E: ObservedEnv> Owner<E> {
         self.env.may_begin()
     }
 
+    /// Counts a job that has done all its steps.
+    pub fn finish_job(&self) {
+        self.env.report_job();
+    }
+
     /// Sleeps for the workload's think time before the next acquire. Code takes no time, so an owner who is refused at
     /// once and never thinks would stop the clock. Such a turn takes a millisecond.
     pub async fn think(&self) {

@@ -65,6 +65,7 @@ mod time;
 mod unused;
 mod use_case;
 mod verdict;
+mod work_figures;
 mod workload_claims;
 
 pub use access::Access;
@@ -114,3 +115,4 @@ pub use use_case::{DamageWording, UseCase};
 pub use verdict::{
     EndOfRun, Evidence, Judgement, LeaseFlaw, OutageCause, PropertyReport, UnclearReason, Verdict, Violation,
 };
+pub use work_figures::WorkFigures;

@@ -47,6 +47,19 @@ impl Span {
         self.0 / 1_000_000
     }
 
+    /// The length for a reader, and in hours if need be: `93 ms`, `31 s`, `2 h 11 min`.
+    pub fn rounded(self) -> String {
+        let millis = self.as_millis();
+        let [tenths, seconds, minutes] = [100, 1_000, 60_000].map(|unit| (millis + unit / 2) / unit);
+        match millis {
+            ..1_000 => format!("{millis} ms"),
+            _ if tenths < 100 => format!("{}.{} s", tenths / 10, tenths % 10),
+            _ if seconds < 300 => format!("{seconds} s"),
+            _ if minutes < 60 => format!("{minutes} min"),
+            _ => format!("{} h {} min", minutes / 60, minutes % 60),
+        }
+    }
+
     /// The difference; zero if `other` is longer.
     pub const fn saturating_sub(self, other: Span) -> Span {
         Span(self.0.saturating_sub(other.0))

@@ -351,6 +351,10 @@ pub struct Judgement {
     pub seen: Vec<String>,
     /// The longest time in which a healthy client asked for a lock, and no healthy client had it.
     pub longest_outage: Span,
+    pub work: crate::WorkFigures,
+    /// The number of servers whose promises make a grant.
+    #[serde(skip)]
+    pub quorum: usize,
     #[serde(skip)]
     pub reported: ServerReports,
 }

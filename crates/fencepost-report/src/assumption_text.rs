@@ -13,7 +13,9 @@ fn describe(exceeded: &Exceeded) -> String {
     let Exceeded { assumption, measured, limit, by } = exceeded;
     let size = measured_text(*measured, *limit);
     match assumption {
-        Assumption::BoundedPause if is_zero(*limit) => format!("{by} was paused {size} past its deadline"),
+        Assumption::BoundedPause if is_zero(*limit) => {
+            format!("{by} was still paused {size} past its deadline")
+        }
         Assumption::BoundedPause => format!("{by} was paused for too long ({size})"),
         Assumption::BoundedDelay => format!("a message from {by} was too late ({size})"),
         Assumption::BoundedDrift => format!("the clocks of {by} run at different rates ({size})"),
@@ -99,7 +101,7 @@ mod tests {
 
     #[test]
     fn an_exceeded_assumption_is_told_as_what_happened() {
-        assert_eq!(exceeded(&[pause(2_093, 0)]), "c5 was paused 2.1 s past its deadline");
+        assert_eq!(exceeded(&[pause(2_093, 0)]), "c5 was still paused 2.1 s past its deadline");
         assert_eq!(exceeded(&[pause(2_093, 2_050)]), "c5 was paused for too long (2.093s, limit 2.050s)");
     }
 
@@ -114,7 +116,7 @@ mod tests {
         };
         assert_eq!(
             exceeded(&[pause(2_093, 0), pause(2_093, 0), deadline]),
-            "c5 was paused 2.1 s past its deadline, and c5.1 ignored its deadline"
+            "c5 was still paused 2.1 s past its deadline, and c5.1 ignored its deadline"
         );
     }
 }

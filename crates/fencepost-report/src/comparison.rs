@@ -5,19 +5,20 @@ use crate::grid::margin;
 use crate::grid::words::some_of;
 use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
 use crate::setting_changes::changes_in_words;
-use fencepost_explore::grid::Outage;
 use fencepost_job::Tolerated;
 use fencepost_sweep::Harm;
 use fencepost_sweep::store::{
-    BreakLevel, ChangeKind, Comparison, MarginChange, MarginTrend, PropertyChange, RowChanges, StoredMargin,
-    is_safety, quoted,
+    BreakLevel, ChangeKind, Comparison, FigureTrend, MarginChange, MarginTrend, PropertyChange, RowChanges,
+    StoredMargin, is_safety, quoted,
 };
 
 /// The maximum number of `fencepost replay` commands to suggest.
 const MAX_SUGGESTIONS: usize = 3;
 
-const WORSE: &str = "WORSE";
+pub(crate) const WORSE: &str = "WORSE";
 pub(crate) const TO_ACCEPT_MARGIN: &str = "If that is intended, set `accept-margin` under `[expect]`.";
+pub(crate) const TO_ACCEPT_FIGURE: &str =
+    "If that is intended, write new floors in the same change: `--accept-weaker` with `--against` does that.";
 pub(crate) const NOTHING_IN_COMMON: &str = "nothing was compared, because the runs share no variant and seed";
 
 /// Lists the changes since an older run, for the terminal. `baseline` is the name of that run.
@@ -45,6 +46,7 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
     }
     let worse = comparison.worse().count() as u64;
     let smaller = comparison.margins(MarginTrend::Smaller).count() as u64;
+    let slower = Vec::from_iter(comparison.figures().filter(|(_, it)| it.trend == FigureTrend::Worse));
     if comparison.compared == 0 {
         text += &format!("  {}\n", paint(UNCLEAR, format!("UNCLEAR: {NOTHING_IN_COMMON}")));
     } else if comparison.changes.is_empty() && margins.is_empty() {
@@ -54,6 +56,9 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
             "  {}. {TO_ACCEPT_MARGIN}\n",
             paint(BAD, format!("{} got smaller", counted(smaller, "margin")))
         );
+    } else if worse == 0 && !slower.is_empty() {
+        let figures = paint(BAD, format!("{} got worse", counted(slower.len() as u64, "figure")));
+        text += &format!("  {figures}. {TO_ACCEPT_FIGURE}\n");
     } else if worse == 0 && has_accepted(comparison) {
         text += "  the scenarios accept what got worse\n";
     } else if worse == 0 {
@@ -64,7 +69,9 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
     }
     text.extend(gone_rows(comparison).map(|it| format!("  {}\n", paint(UNCLEAR, format!("Warning: {it}")))));
     let of_margins = comparison.margins(MarginTrend::Smaller).map(|(_, margin)| &margin.case);
-    let cases = distinct(comparison.worse().filter_map(|change| change.case.as_ref()).chain(of_margins));
+    let of_figures = slower.iter().filter_map(|(_, figure)| figure.case.as_ref());
+    let of_properties = comparison.worse().filter_map(|change| change.case.as_ref());
+    let cases = distinct(of_properties.chain(of_margins).chain(of_figures));
     let cases = cases.into_iter().take(MAX_SUGGESTIONS);
     text + &next_commands(5, cases.map(|case| format!("fencepost replay {}", quoted(case))))
 }
@@ -72,6 +79,7 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
 fn has_accepted(comparison: &Comparison) -> bool {
     comparison.changes.iter().any(|it| it.kind == ChangeKind::Accepted)
         || comparison.margins(MarginTrend::Accepted).next().is_some()
+        || comparison.figures().any(|(_, it)| it.trend == FigureTrend::Accepted)
 }
 
 /// Names the scenario variants that only the older run has; `None` if there are none.
@@ -79,10 +87,10 @@ pub(crate) fn gone_rows(comparison: &Comparison) -> Option<String> {
     (!comparison.gone.is_empty()).then(|| format!("this run no longer checks {}", some_of(&comparison.gone)))
 }
 
-/// The changed margins and the longer outages, each after a word for its trend.
+/// The changed margins and figures, each after a word for its trend.
 pub(crate) fn margin_lines(comparison: &Comparison) -> Vec<(&'static str, String)> {
     let mut lines = Vec::new();
-    for RowChanges { scenario, variant, margins, outage, .. } in &comparison.rows {
+    for RowChanges { scenario, variant, margins, figures, .. } in &comparison.rows {
         for margin in margins {
             let word = match margin.trend {
                 MarginTrend::Smaller => WORSE,
@@ -92,8 +100,14 @@ pub(crate) fn margin_lines(comparison: &Comparison) -> Vec<(&'static str, String
             };
             lines.push((word, format!("{scenario}/{variant}  {}", margin_in_words(margin))));
         }
-        if let Some([before, now]) = outage.map(|both| both.map(Outage::Lasts)) {
-            lines.push(("longer", format!("{scenario}/{variant}  outage: {before} before, {now} now")));
+        for figure in figures {
+            let word = match figure.trend {
+                FigureTrend::Worse => WORSE,
+                FigureTrend::WorseWithoutFloor => "worse",
+                FigureTrend::Accepted => "accepted",
+                FigureTrend::Better => "better",
+            };
+            lines.push((word, format!("{scenario}/{variant}  {}", crate::figures::change_in_words(figure))));
         }
     }
     lines

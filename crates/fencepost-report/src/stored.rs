@@ -1,6 +1,7 @@
 //! Summarises stored and merged runs.
 
 use crate::ci::{CiFinding, findings};
+use crate::figures::{self, RowFigures};
 use crate::formatting::{counted, passed, roughly, thousands};
 use crate::paint::{BAD, COMMAND, HEAD, MUTED, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
@@ -8,8 +9,13 @@ use fencepost_sweep::store::{CountedSweep, StoredRow, StoredSweep};
 use fencepost_sweep::{Exit, NotRepeated, PropertyResult, RowStatus, Summary};
 
 /// The advice for scenarios without `[expect]` in which something broke.
-pub(crate) const ASK_HINT: &str =
-    "\nThese scenarios expect no failure. To ask only what happens, add `--ask`.\n";
+const ASK_HINT: &str = "These scenarios expect no failure. To ask only what happens, add `--ask`.\n";
+
+/// The advice after a violation that no scenario lists, and that no lock promises to prevent.
+pub(crate) fn unlisted_hint(expects_nothing: bool) -> String {
+    let ask = if expects_nothing { ASK_HINT } else { "" };
+    format!("\n{ask}If a violation is intended, `--accept-weaker` lists it under `[expect]`.\n")
+}
 
 /// Says how many of the requested runs these rows lack; `None` if they lack none.
 pub fn missing_runs(rows: &[StoredRow]) -> Option<String> {
@@ -17,6 +23,11 @@ pub fn missing_runs(rows: &[StoredRow]) -> Option<String> {
     let all = missing + rows.iter().map(|row| row.runs + row.crashes).sum::<u64>();
     let verb = if missing == 1 { "is" } else { "are" };
     (missing > 0).then(|| format!("{} of {} {verb} missing", thousands(missing), counted(all, "run")))
+}
+
+/// The figures that have floors, and the conditions on which the results without damage rest.
+pub fn figures(rows: &[StoredRow]) -> String {
+    figures::terminal(&Vec::from_iter(rows.iter().map(RowFigures::of_stored)))
 }
 
 /// Summarises a stored run in one line.
@@ -41,7 +52,7 @@ pub fn in_short(stored: &StoredSweep, sweep: &CountedSweep) -> String {
 pub fn merged(rows: &[StoredRow], not_repeated: &[NotRepeated], summary: &Summary, parts: u64) -> String {
     let (parts, row_count) = (counted(parts, "part"), counted(rows.len() as u64, "row"));
     let head = format!("{} · {row_count}\n", paint(HEAD, format!("{parts} merged")));
-    head + &findings_and_totals(rows, not_repeated, summary, usize::MAX)
+    head + &figures(rows) + &findings_and_totals(rows, not_repeated, summary, usize::MAX)
 }
 
 fn described(finding: &CiFinding) -> String {
@@ -85,8 +96,8 @@ pub fn findings_and_totals(
         row.properties.iter().any(|it| it.opinion == PropertyResult::Broke)
             || row.unexpected_in_search().any(|it| !row.breaks_promise(it))
     };
-    if rows.iter().all(expects_nothing) && rows.iter().any(is_unlisted) {
-        text += ASK_HINT;
+    if rows.iter().any(is_unlisted) {
+        text += &unlisted_hint(rows.iter().all(expects_nothing));
     }
     let (runs, time) = (counted(summary.runs, "run"), roughly(summary.virtual_time));
     let counts = [

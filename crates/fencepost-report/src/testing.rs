@@ -141,14 +141,12 @@ pub(crate) fn judgement() -> Judgement {
     };
     let report = |property, verdict| PropertyReport { property, verdict };
     Judgement {
-        reported: Default::default(),
-        longest_outage: Default::default(),
         properties: vec![
             report(property_name::EXCLUSIVE_GRANT, Verdict::Holds),
             report(property_name::EXCLUSIVE_BELIEF, violated(6, 9_431, overlap)),
             report(property_name::EXCLUSIVE_EFFECT, violated(10, 10_416, inversion)),
         ],
-        seen: Vec::new(),
+        ..Judgement::default()
     }
 }
 

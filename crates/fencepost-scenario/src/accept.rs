@@ -1,6 +1,7 @@
 //! Writes observed verdicts into `[expect]` of a scenario file. Keeps its comments and order.
 
-use toml_edit::{Array, DocumentMut, Item, Table, TableLike, TomlError, Value};
+use crate::Expectations;
+use toml_edit::{Array, DocumentMut, InlineTable, Item, Table, TableLike, TomlError, Value};
 
 /// A change to the expected verdict on one property of one variant.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -36,6 +37,25 @@ pub fn accept(text: &str, changes: &[ExpectationChange]) -> Result<String, TomlE
         }
     }
     Ok(document.to_string())
+}
+
+impl Expectations {
+    /// The text of their file, in which a list for all variants has become one list for each. `None` if it is not valid.
+    pub fn by_variant_in(&self, text: &str) -> Option<String> {
+        let mut document: DocumentMut = text.parse().ok()?;
+        let expect = document.as_table_mut().get_mut("expect").and_then(Item::as_table_like_mut);
+        for (key, item) in expect.into_iter().flat_map(|expect| expect.iter_mut()) {
+            let lists = match key.get() {
+                "broken" if item.is_array() => &self.broken,
+                "may-break" if item.is_array() => &self.may_break,
+                _ => continue,
+            };
+            let lists = lists.iter().filter(|(_, words)| !words.is_empty());
+            let entries = lists.map(|(variant, words)| (variant, Array::from_iter(words.iter().copied())));
+            *item = toml_edit::value(InlineTable::from_iter(entries));
+        }
+        Some(document.to_string())
+    }
 }
 
 /// Removes a property from a variant's list in `[expect]`. If the list becomes empty, removes it too.

@@ -2,7 +2,7 @@
 
 use crate::keys::fault_kinds;
 use crate::read;
-use crate::section::{Section, Word, in_file_order, table_of};
+use crate::section::{Section, Word, in_file_order};
 use crate::variants::Variants;
 use crate::{Diagnostics, SOMETIMES_EVENTS, Variant, Vocabulary, words};
 use fencepost_model::Span;
@@ -21,6 +21,9 @@ pub struct Expectations {
     pub sometimes: Vec<String>,
     /// The size down to which a margin may shrink since an earlier run; `None` if it may not shrink.
     pub accepted_margin: Option<Span>,
+    /// Whether a variant may pass without a finished job. `--ask` sets it.
+    #[doc(hidden)]
+    pub allows_no_job: bool,
     /// Whether the file has `known-bugs = true`.
     allows_known_bugs: bool,
     /// The line number of each entry in `[expect]`. The key is the variant's name (empty if the entry applies
@@ -168,8 +171,10 @@ impl<'a> Reader<'a> {
     }
 
     fn by_variant(&mut self, section: &Section<'_>, key: &str) -> BTreeMap<String, Vec<&'static str>> {
-        let Some(table) = section.get(key).and_then(|value| table_of(key, value, self.errors)) else {
-            return BTreeMap::new();
+        let Some(value) = section.get(key) else { return BTreeMap::new() };
+        let Some(table) = value.get_ref().as_table() else {
+            let words = read::words(key, value, self.errors).unwrap_or_default();
+            return self.for_all_variants(&words);
         };
         let mut map = BTreeMap::new();
         for (name, value) in in_file_order(table) {
@@ -184,10 +189,24 @@ impl<'a> Reader<'a> {
         map
     }
 
+    /// Gives each variant those of the properties that it offers.
+    fn for_all_variants(&mut self, words: &[Word<'_>]) -> BTreeMap<String, Vec<&'static str>> {
+        let mut map = BTreeMap::new();
+        for variant in &self.variants.valid {
+            let is_meant = |word: &&Word<'_>| {
+                variant.offers(word.text) || self.variants.valid.iter().all(|it| !it.offers(word.text))
+            };
+            let meant = Vec::from_iter(words.iter().filter(is_meant));
+            let known = meant.into_iter().filter_map(|word| self.breakable(variant, word)).collect();
+            map.insert(variant.name.clone(), known);
+        }
+        map
+    }
+
     /// Finds a variant by name. Reports an unknown name, unless it belongs to a variant that has errors
     /// itself.
     fn variant(&mut self, name: &Word<'_>) -> Option<&'a Variant> {
-        let Variants { valid, invalid } = self.variants;
+        let Variants { valid, invalid, .. } = self.variants;
         if invalid.iter().any(|invalid| invalid == name.text) {
             return valid.iter().find(|variant| variant.name == name.text);
         }

@@ -103,6 +103,8 @@ impl Scenario {
         let must = breakable_properties(external, &external.broken, &variant, vocabulary)?;
         self.expect.may_break.insert(variant.name.clone(), may);
         self.expect.broken.insert(variant.name.clone(), must);
+        let floors = external.like.as_ref().and_then(|like| self.floors.by_variant.get(like)).cloned();
+        self.floors.by_variant.extend(floors.map(|floors| (variant.name.clone(), floors)));
         let model = external.like.as_ref().unwrap_or(&self.variants[0].name);
         for only in self.draft.faults.iter_mut().filter_map(|fault| fault.only.as_mut()) {
             only.extend(only.contains(model).then(|| variant.name.clone()));

@@ -22,7 +22,7 @@
 //! An advice file describes one lock and the environment in which it runs. [`parse_advice`] reads
 //! it. [`parse_gc_log`] and [`parse_pause_list`] read the logs and lists of pauses that it names.
 //!
-//! This crate reads no files, clocks or environment variables, and it knows no particular lock.
+//! This crate reads no files, clocks or environment variables, and it knows locks only by their names.
 
 mod accept;
 mod adjust;
@@ -43,8 +43,10 @@ mod external_lock;
 mod fault_kind;
 mod fault_text;
 mod faults;
+mod figure;
+mod file_reference;
 mod fixed_values;
-mod follows;
+mod floors;
 mod gc_log;
 mod job;
 pub mod keys;
@@ -75,6 +77,7 @@ mod times;
 mod timing;
 mod toml_text;
 mod unused;
+pub mod usual_names;
 mod variant;
 mod variants;
 mod words;
@@ -94,7 +97,9 @@ pub use draw::PlanSeries;
 pub use expect::Expectations;
 pub use external_lock::ExternalLock;
 pub use fault_text::write_fault;
-pub use follows::Follows;
+pub use figure::{Accept, Figure};
+pub use file_reference::FileReference;
+pub use floors::{FigureFloor, FigureFloors, Floors};
 pub use gc_log::{GcLog, parse_gc_log};
 pub use job::{JOB_WORKLOADS, Job, Mistake};
 pub use parse::parse;

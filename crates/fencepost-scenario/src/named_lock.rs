@@ -1,10 +1,18 @@
 //! Turns the name of a lock into a variant, and a variant into the keys of a file.
 
 use crate::preset::converted;
+use crate::usual_names::{in_lower_case, own_name};
 use crate::{ChosenPreset, Cure, Variant, Vocabulary};
 use fencepost_model::{Gate, SettingSpec, SettingValue, Settings};
 
 impl Vocabulary {
+    /// The lock that a file names, by our name or a usual one. It keeps the name that the file has for it.
+    pub(crate) fn variant_called(&self, typed: &str) -> Option<Variant> {
+        let by_usual_name =
+            || Some(Variant { name: in_lower_case(typed), ..self.variant_named(&own_name(typed))? });
+        self.variant_named(typed).or_else(by_usual_name)
+    }
+
     /// The lock, real system or preset of this name with its defaults, or one of them with a cure, such as `raft-fenced`.
     #[doc(hidden)]
     pub fn variant_named(&self, name: &str) -> Option<Variant> {

@@ -9,8 +9,8 @@ use crate::section::Section;
 use crate::target::Targets;
 use crate::unused;
 use crate::{
-    Diagnostics, Scenario, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants, workload,
-    world,
+    Diagnostics, Floors, Scenario, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants,
+    workload, world,
 };
 
 /// Reads a scenario file. `id` is the name of the file without its extension, `path` is its name in
@@ -27,7 +27,10 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     world::refuse_follows(&top, found);
     let header = world::top(&top, found);
     let mut variants = variants::variants(&top, vocabulary, found);
-    let clients = Clients::read(top.section("clients", found), found);
+    let floors = Floors::read(&top, &variants.valid, found);
+    let section = top.section("clients", found);
+    let largest_crowd = section.as_ref().and_then(|section| section.count("crowds-up-to", found));
+    let clients = Clients::read(section, found);
     let targets = Targets::new(clients.clone(), &variants, vocabulary);
     let network = world::network(top.section("network", found), &targets, found);
     let disk = world::disk(top.section("disk", found), &targets, found);
@@ -65,6 +68,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
         variants: variants.valid,
         within_claims: header.within.is_some(),
         expect,
+        floors,
+        largest_crowd,
         search,
         digest: digest_of(text),
         follows: None,
@@ -87,6 +92,6 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
         run_key_lines: RunKeyLines::of(file),
         text: text.to_owned(),
     };
-    unused::mark(&mut scenario, file, vocabulary);
+    unused::mark(&mut scenario, file, &variants.listed, vocabulary);
     Ok(scenario)
 }

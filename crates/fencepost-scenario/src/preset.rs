@@ -3,6 +3,7 @@
 
 use crate::section::{Value, in_file_order, table_of};
 use crate::setting::{clamp, setting_value};
+use crate::usual_names::own_name;
 use crate::{ChosenPreset, Diagnostics, Variant, Vocabulary, read, times};
 use fencepost_model::{
     Descriptor, MappedSettings, OptionConflict, SettingKind, SettingSpec, SettingValue, Settings, Span,
@@ -29,8 +30,10 @@ pub(crate) fn preset(
         return None;
     };
     let word = read::word(PRESET, named, errors)?;
-    let preset =
-        word.find(&vocabulary.presets, |preset| preset.name, "unknown-preset", "the presets are", errors)?;
+    let known = vocabulary.preset(&own_name(word.text));
+    let preset = known.or_else(|| {
+        word.find(&vocabulary.presets, |preset| preset.name, "unknown-preset", "the presets are", errors)
+    })?;
     let before = errors.len();
     let specs: Vec<SettingSpec> = preset.options.iter().map(|option| option.spec).collect();
     let mut chosen =

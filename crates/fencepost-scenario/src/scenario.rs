@@ -1,11 +1,12 @@
 //! A validated scenario: the variants to run, and the values that all their runs share.
 
 use crate::SearchSettings;
+use crate::clients::Clients;
 use crate::document::RunKeyLines;
 use crate::draft::Draft;
 use crate::target_spec::TargetSpec;
-use crate::{Expectations, Variant};
-use fencepost_model::{Digest, UseCase};
+use crate::{Expectations, Figure, Floors, Variant};
+use fencepost_model::{Digest, Span, UseCase};
 use std::hash::Hasher;
 
 /// A parsed scenario file. It lists lock variants, and yields the plan of one run for each variant and seed.
@@ -30,6 +31,9 @@ pub struct Scenario {
     /// planted bug may violate a property.
     pub within_claims: bool,
     pub expect: Expectations,
+    pub floors: Floors,
+    /// The number of clients up to which each variant is also measured in crowds; `None` if it is not.
+    pub largest_crowd: Option<u64>,
     pub search: SearchSettings,
     /// A digest of the text. Files with the same digest describe the same runs.
     pub digest: u64,
@@ -55,6 +59,24 @@ impl Scenario {
         let (clients_here, owners_here) = self.clients_and_owners();
         self.draft.clients.grow(count, owners);
         (count >= clients_here && owners >= owners_here).then_some(self)
+    }
+
+    /// The same work by this many clients, without faults. All links have the usual latency.
+    pub fn as_crowd(&self, count: u64, length: Span) -> Scenario {
+        let mut crowd = Scenario { within_claims: false, ..self.clone() };
+        crowd.draft.clients = Clients::counted(count, 1);
+        crowd.draft.length = length;
+        crowd.draft.faults.clear();
+        crowd.draft.own_times.clear();
+        crowd.draft.network.links.clear();
+        crowd
+    }
+
+    /// Whether the result of a variant is unclear if none of its jobs finishes. A floor for the throughput decides that by
+    /// itself, and a regression has only the steps that its failure needs.
+    pub fn needs_finished_job(&self, variant: &str) -> bool {
+        let has_floor = self.floors.of(variant).contains_key(&Figure::JobsPerSecond);
+        !has_floor && !self.repeats_one_run() && !self.expect.allows_no_job
     }
 
     /// The work that the variant's lock protects, such as a payment; `None` for a generic workload.

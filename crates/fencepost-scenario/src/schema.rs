@@ -97,6 +97,7 @@ fn takes(takes: &KeyType, vocabulary: &Vocabulary) -> Value {
         KeyType::Flag => json!({ "type": "boolean" }),
         KeyType::OnlyTrue => json!({ "type": "boolean", "enum": [true] }),
         KeyType::Count { min, max } => json!({ "type": "integer", "minimum": min, "maximum": max }),
+        KeyType::Number => json!({ "type": "number", "minimum": 0 }),
         KeyType::Ppm { min, max } => ppm(*min, *max),
         KeyType::Rate => reference("rate"),
         KeyType::Time { .. } | KeyType::DistributionPoint => reference("time"),
@@ -105,10 +106,16 @@ fn takes(takes: &KeyType, vocabulary: &Vocabulary) -> Value {
         KeyType::Word(noun @ WordKind::Target) => {
             json!({ "anyOf": [word(*noun, vocabulary), words(*noun, vocabulary)] })
         }
+        KeyType::Word(noun @ WordKind::LockList) => json!({ "anyOf": [
+            word(*noun, vocabulary),
+            { "type": "string", "pattern": "\\.toml$" },
+            { "type": "object", "additionalProperties": table(&crate::keys::DESIGN, vocabulary) },
+        ] }),
         KeyType::Word(noun) => word(*noun, vocabulary),
         KeyType::Words(noun) => words(*noun, vocabulary),
         KeyType::WordsByVariant => {
-            json!({ "type": "object", "additionalProperties": words(WordKind::Property, vocabulary) })
+            let properties = words(WordKind::Property, vocabulary);
+            json!({ "anyOf": [properties, { "type": "object", "additionalProperties": properties }] })
         }
         KeyType::Lock => reference("lock"),
         KeyType::Settings => reference("settings"),
@@ -130,6 +137,16 @@ fn word(noun: WordKind, vocabulary: &Vocabulary) -> Value {
         noun.words(vocabulary).unwrap_or_default().into_iter().map(str::to_owned).collect();
     if noun == WordKind::SometimesEvent {
         known.extend(fault_kinds().iter().map(|kind| format!("fired:{kind}")));
+    }
+    if noun == WordKind::Lock {
+        let others =
+            vocabulary.presets.iter().map(|preset| preset.name).chain(crate::usual_names::of_models());
+        let plain = Vec::from_iter(known.drain(..).chain(others.map(str::to_owned)));
+        let cured =
+            plain.iter().flat_map(|name| crate::Cure::ALL.map(|cure| format!("{name}{}", cure.suffix())));
+        known.extend(
+            plain.iter().cloned().chain(cured).filter(|name| vocabulary.variant_called(name).is_some()),
+        );
     }
     known.dedup();
     let pattern = match noun {

@@ -96,6 +96,12 @@ impl<'a> Section<'a> {
                 );
                 continue;
             }
+            if kind.name == keys::TOP.name && keys::VARIANT.key(key.get_ref()).is_some() {
+                let message = format!("unknown key {}", words::quote(key.get_ref()));
+                let help = "move it into a table such as `[variant.ours]`, which takes the `lock` at the top";
+                errors.add("unknown-key", key.span(), message, "this key belongs to a variant", help);
+                continue;
+            }
             let intro = format!("the keys of {} are", kind.name);
             errors.add_unknown("unknown-key", key.span(), key.get_ref(), &valid, &intro);
         }

@@ -6,6 +6,7 @@ use crate::preset;
 use crate::read;
 use crate::section::{Section, Value, Word, in_file_order, table_of};
 use crate::setting::setting_value;
+use crate::usual_names::{in_lower_case, nearest_model, own_name};
 use crate::{Diagnostics, Variant, Vocabulary, synonyms, toml_text, words};
 use fencepost_model::{Commit, Descriptor, Gate};
 
@@ -14,6 +15,8 @@ pub(crate) struct Variants {
     pub(crate) valid: Vec<Variant>,
     /// Names of invalid variants. `[expect]` may name them without causing another error.
     pub(crate) invalid: Vec<String>,
+    /// The names of the variants that come from `lock-list` or `locks`.
+    pub(crate) listed: Vec<String>,
 }
 
 /// The `lock` and `settings` at the top of the file, for variants that name no lock.
@@ -30,11 +33,22 @@ enum Inherited {
 
 pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Variants {
     let before = errors.len();
-    let shared = top.word("lock-list", errors).and_then(|word| lock_list(&word, vocabulary, errors));
-    let inherited = inherited(top, vocabulary, errors);
+    let shared =
+        top.get("lock-list").and_then(|value| lock_list(top, value, vocabulary, errors)).unwrap_or_default();
+    let locks = top.words("locks", errors).unwrap_or_default();
+    let listed = shared.iter().map(|it| it.name.clone()).chain(locks.iter().map(|it| in_lower_case(it.text)));
+    let listed = Vec::from_iter(listed);
+    let tables = top.get("variant").and_then(|value| table_of("variant", value, errors));
+    let (additions, tables): (Vec<_>, Vec<_>) = tables
+        .map(in_file_order)
+        .unwrap_or_default()
+        .into_iter()
+        .partition(|(name, table)| listed.iter().any(|it| it == name.text) && !states_design(table));
+    additions.iter().for_each(|(_, table)| _ = Section::of(&keys::VARIANT, table, errors));
+    let inherited = inherited(top, &tables, vocabulary, errors);
     let mut found: Vec<(usize, Variant)> = Vec::new();
     let mut invalid: Vec<String> = Vec::new();
-    for variant in shared.unwrap_or_default() {
+    for variant in shared {
         let name = variant.name.clone();
         let variant = match inherited {
             // The locks of a list would repeat each other's errors.
@@ -57,30 +71,33 @@ pub(crate) fn variants(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut 
             found.push((name.span.start, variant));
         }
     };
-    for word in top.words("locks", errors).unwrap_or_default() {
-        let system = lock(&word, vocabulary, errors);
-        let variant = system.map(|system| vocabulary.plain_variant(word.text, system));
+    for word in locks {
+        let variant = lock(&word, vocabulary, errors);
         let variant = match inherited {
             Inherited::Settings => variant.and_then(|variant| with_shared_settings(variant, top, errors)),
             _ => variant,
         };
         add(variant, word, errors);
     }
-    if let Some(table) = top.get("variant").and_then(|value| table_of("variant", value, errors)) {
-        for (name, value) in in_file_order(table) {
-            add(variant(&name, value, (top, &inherited), vocabulary, errors), name, errors);
-        }
+    for (name, value) in tables {
+        let section = Section::of(&keys::VARIANT, value, errors);
+        add(section.and_then(|it| variant(&name, &it, (top, &inherited), vocabulary, errors)), name, errors);
     }
     if let (Inherited::Lock(variant), true) = (&inherited, has_only_a_lock(top)) {
-        let written = top.get("lock").and_then(|lock| lock.get_ref().as_str());
-        found.push((0, Variant { name: written.unwrap_or(&variant.name).to_owned(), ..(**variant).clone() }));
+        found.push((0, (**variant).clone()));
     }
     if found.is_empty() && errors.len() == before {
         let help = "add `locks = [\"…\"]`, or a table such as `[variant.plain]`";
         errors.add("no-variant", 0..0, "a scenario needs at least one variant", "no lock is named", help);
     }
     found.sort_by_key(|(position, _)| *position);
-    Variants { valid: found.into_iter().map(|(_, variant)| variant).collect(), invalid }
+    let valid = found.into_iter().map(|(_, variant)| variant).collect();
+    Variants { valid, invalid, listed }
+}
+
+/// Whether a variant's table says anything about its lock. If not, it can add floors or times to a listed lock.
+fn states_design(table: &Value<'_>) -> bool {
+    keys::DESIGN.keys.iter().any(|key| table.get_ref().get(key.name).is_some())
 }
 
 /// Whether the `lock` at the top is the file's one variant.
@@ -88,18 +105,22 @@ fn has_only_a_lock(top: &Section<'_>) -> bool {
     ["variant", "locks", "lock-list"].iter().all(|key| top.get(key).is_none())
 }
 
-fn inherited(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Inherited {
+/// `tables` are those that define a variant.
+fn inherited(
+    top: &Section<'_>,
+    tables: &[(Word<'_>, &Value<'_>)],
+    vocabulary: &Vocabulary,
+    errors: &mut Diagnostics,
+) -> Inherited {
     if top.get("lock").is_none() && top.get("settings").is_none() {
         return Inherited::Absent;
     }
-    let tables = top.get("variant").and_then(|value| value.get_ref().as_table());
-    let without_lock =
-        tables.into_iter().flatten().filter(|(_, table)| table.get_ref().get("lock").is_none());
-    let without_lock: Vec<&str> = without_lock.map(|(name, _)| name.get_ref().as_ref()).collect();
+    let without_lock = tables.iter().filter(|(_, table)| table.get_ref().get("lock").is_none());
+    let without_lock: Vec<&str> = without_lock.map(|(name, _)| name.text).collect();
     let has_locks =
         top.get("locks").is_some_and(|locks| locks.get_ref().as_array().is_none_or(|all| !all.is_empty()));
     if top.get("lock").is_none()
-        && (has_locks || without_lock.iter().any(|name| vocabulary.system(name).is_some()))
+        && (has_locks || without_lock.iter().any(|name| vocabulary.variant_called(name).is_some()))
     {
         return Inherited::Settings;
     }
@@ -147,10 +168,23 @@ fn with_shared_settings(
     (errors.len() == before).then_some(variant)
 }
 
-/// Reads a shared list of variants. Reports an unknown name; panics if a built-in list is invalid.
-fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<Vec<Variant>> {
-    let list =
-        word.find(&vocabulary.lock_lists, |list| list.name, "unknown-lock-list", "the lists are", errors)?;
+/// Reads a built-in list of variants by its name, or a table of designs. Panics if a built-in list is invalid.
+fn lock_list<'a>(
+    top: &Section<'_>,
+    value: &'a Value<'a>,
+    vocabulary: &Vocabulary,
+    errors: &mut Diagnostics,
+) -> Option<Vec<Variant>> {
+    if let Some(designs) = value.get_ref().as_table() {
+        let design = |(name, value): (Word<'_>, &'a Value<'a>)| {
+            let section = Section::of(&keys::DESIGN, value, errors)?;
+            variant(&name, &section, (top, &Inherited::Absent), vocabulary, errors)
+        };
+        return Some(in_file_order(designs).into_iter().filter_map(design).collect());
+    }
+    let intro = "name a file that ends in `.toml`, or one of the lists";
+    let word = read::word("lock-list", value, errors)?;
+    let list = word.find(&vocabulary.lock_lists, |list| list.name, "unknown-lock-list", intro, errors)?;
     let path = format!("{}.toml", list.name);
     let mut own = Diagnostics::none(&path, list.text);
     let document = toml_text::document(&path, list.text, &toml_text::SCENARIO)
@@ -161,26 +195,24 @@ fn lock_list(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics)
     Some(variants.valid)
 }
 
-/// Finds a lock by its name. Reports an error if the name is unknown or belongs to a preset.
-fn lock<'v>(word: &Word<'_>, vocabulary: &'v Vocabulary, errors: &mut Diagnostics) -> Option<&'v Descriptor> {
-    let system = vocabulary.system(word.text);
-    if vocabulary.preset(word.text).is_some() {
-        let message = format!("{} is a preset, and not a lock", words::quote(word.text));
-        let help = format!(
-            "write `lock = {{ preset = \"{}\" }}`; in a scenario it stands in a `[variant.NAME]`",
-            word.text
-        );
-        errors.add("preset-as-lock", word.span.clone(), message, "no lock", help);
-    } else if system.is_none() {
-        let valid: Vec<&str> = vocabulary.systems.iter().map(|system| system.name).collect();
-        errors.add_unknown("unknown-lock", word.span.clone(), word.text, &valid, "the locks are");
+/// Finds a lock or a preset by any name that `compare` takes, and reports an unknown one.
+fn lock(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<Variant> {
+    if let Some(variant) = vocabulary.variant_called(word.text) {
+        return Some(variant);
     }
-    system
+    if let Some(help) = nearest_model(&own_name(word.text)) {
+        let message = format!("{} has no model of its own", words::quote(word.text));
+        errors.add("unknown-lock", word.span.clone(), message, "no lock has this name", help);
+        return None;
+    }
+    let valid: Vec<&str> = vocabulary.systems.iter().map(|system| system.name).collect();
+    errors.add_unknown("unknown-lock", word.span.clone(), word.text, &valid, "the locks are");
+    None
 }
 
-fn variant<'a>(
+fn variant(
     name: &Word<'_>,
-    value: &'a Value<'a>,
+    section: &Section<'_>,
     (top, inherited): (&Section<'_>, &Inherited),
     vocabulary: &Vocabulary,
     errors: &mut Diagnostics,
@@ -190,19 +222,16 @@ fn variant<'a>(
         errors.add("bad-name", name.span.clone(), message, "not a name", words::NAME_HELP);
     }
     let before = errors.len();
-    let section = Section::of(&keys::VARIANT, value, errors)?;
+    let namesake = |errors: &mut Diagnostics| {
+        let lock =
+            vocabulary.variant_called(name.text).or_else(|| section.require("lock", errors).and(None))?;
+        Some(Variant { name: name.text.to_owned(), ..lock })
+    };
     let mut variant = match (section.get("lock"), inherited, vocabulary.system(name.text)) {
         (Some(value), ..) => lock_or_preset(Some(name.text), value, vocabulary, errors)?,
         (None, Inherited::Invalid, _) => return None,
-        (None, Inherited::Absent | Inherited::ListSettings, Some(system)) => {
-            vocabulary.plain_variant(name.text, system)
-        }
-        (None, Inherited::Settings, Some(system)) => {
-            with_shared_settings(vocabulary.plain_variant(name.text, system), top, errors)?
-        }
-        (None, Inherited::Absent | Inherited::Settings | Inherited::ListSettings, None) => {
-            return section.require("lock", errors).and(None);
-        }
+        (None, Inherited::Absent | Inherited::ListSettings, _) => namesake(errors)?,
+        (None, Inherited::Settings, _) => with_shared_settings(namesake(errors)?, top, errors)?,
         (None, Inherited::Lock(top), Some(named))
             if named.name == name.text && named.name != top.descriptor.name =>
         {
@@ -213,7 +242,7 @@ fn variant<'a>(
         }
         (None, Inherited::Lock(top), _) => Variant { name: name.text.to_owned(), ..(**top).clone() },
     };
-    settings(&mut variant, &section, errors);
+    settings(&mut variant, section, errors);
     for word in section.words("defects", errors).unwrap_or_default() {
         let intro = format!("the defects of `{}` are", variant.descriptor.name);
         let defect =
@@ -221,7 +250,7 @@ fn variant<'a>(
         variant.defects.extend(defect.map(|defect| defect.name.to_owned()));
     }
     let has_valid_settings = errors.len() == before;
-    gates_and_commit(&mut variant, &section, has_valid_settings, errors);
+    gates_and_commit(&mut variant, section, has_valid_settings, errors);
     (errors.len() == before).then_some(variant)
 }
 
@@ -236,8 +265,8 @@ fn lock_or_preset(
     if value.get_ref().is_table() {
         return preset::preset(name, value, vocabulary, errors);
     }
-    let word = read::word("lock", value, errors)?;
-    Some(vocabulary.plain_variant(name.unwrap_or(word.text), lock(&word, vocabulary, errors)?))
+    let lock = lock(&read::word("lock", value, errors)?, vocabulary, errors)?;
+    Some(Variant { name: name.unwrap_or(&lock.name).to_owned(), ..lock })
 }
 
 fn settings(variant: &mut Variant, section: &Section<'_>, errors: &mut Diagnostics) {

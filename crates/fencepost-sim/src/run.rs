@@ -289,10 +289,12 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     let (judge, history, digest, events, behaviour) = log.into_parts();
     let (fingerprint, smallest_gap) = behaviour.unwrap_or_default().into_parts();
 
-    let (judgement, measures) = match judge {
+    let (mut judgement, measures) = match judge {
         Some(judge) => judge.finish_measured(end, state.now),
         None => (Judgement::default(), None),
     };
+    judgement.work.jobs = state.jobs;
+    judgement.work.late_jobs = state.late_jobs;
     let measures =
         measures.map(|measures| Measures { messages: before_tail.0, syncs: before_tail.1, ..measures });
     RunResult {

@@ -1,51 +1,90 @@
-//! Runs a scenario with 1 to 10,000 contenders.
+//! Runs the work of a scenario with 1 to 10,000 clients.
 
 use crate::guarded_run::{catch_panic, lock_and_workload};
-use crate::selection::external_locks::add_external_locks;
-use crate::{Catalogue, Refused, ReplayError};
+use crate::{Catalogue, Selection, StopFlag, SweepOptions, each_in_parallel};
 use fencepost_check::measure::ContentionMetrics;
-use fencepost_model::{SettingValue, Span};
-use fencepost_scenario::{Scenario, parse};
+use fencepost_model::partition::row_digest;
+use fencepost_model::{EndOfRun, Plan, SettingValue, Span};
+use fencepost_scenario::Scenario;
 use fencepost_sim::{RunOptions, Runtime, run};
-use toml::Table;
+use serde::{Deserialize, Serialize};
 
 /// The numbers of competing clients at which contention is measured.
-pub const CROWDS: [u64; 9] = [1, 3, 10, 30, 100, 300, 1_000, 3_000, 10_000];
+const CROWDS: [u64; 9] = [1, 5, 10, 30, 100, 300, 1_000, 3_000, 10_000];
 
 /// A run lasts at least this long divided by its number of clients, so that runs with few clients last
 /// longer.
 const CLIENT_TIME: Span = Span::from_secs(300);
 
-/// Measures one run of a variant with `count` clients and without faults.
-pub fn measure_crowd(
+/// One variant of a scenario, with its metrics for each number of clients.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct CrowdSeries {
+    pub scenario: String,
+    pub variant: String,
+    pub longest_hold: Span,
+    pub longest_think: Span,
+    pub patience: Span,
+    pub points: Vec<(u64, ContentionMetrics)>,
+    /// The first crowd that exceeded the scenario's `[budget]`, or was stopped; `None` if all were measured.
+    pub not_run: Option<u64>,
+}
+
+/// Measures the selected variants whose scenarios ask for crowds. Fails with the message of a panic.
+pub fn measure_crowds(
     catalogue: &Catalogue,
-    original: &Scenario,
+    selection: &Selection,
+    options: SweepOptions,
+    stop: &StopFlag,
+) -> Result<Vec<CrowdSeries>, String> {
+    // These runs are not supervised, so a lock that has hung or ended the process is left out.
+    let rows = selection.variants().enumerate().filter(|(row, (scenario, variant))| {
+        let is_here =
+            options.partition.is_none_or(|part| part.takes(row_digest(&scenario.id, &variant.name), 0));
+        scenario.largest_crowd.is_some() && is_here && selection.fatal_runs.iter().all(|run| run.row != *row)
+    });
+    let rows = Vec::from_iter(rows.map(|(_, row)| row));
+    let measure = |(scenario, variant): &(&Scenario, &fencepost_scenario::Variant)| {
+        series(catalogue, scenario, &variant.name, options.runtime, stop)
+    };
+    each_in_parallel(&rows, options.threads(), measure).into_iter().collect()
+}
+
+fn series(
+    catalogue: &Catalogue,
+    scenario: &Scenario,
     variant: &str,
-    count: u64,
     runtime: Runtime,
-) -> Result<ContentionMetrics, ReplayError> {
-    let mut file: Table = original.text().parse().expect("the scenario was parsed from this text");
-    file.retain(|key, _| !["fault", "expect", "within", "length", "clients"].contains(&key));
-    let rest: String = file.iter().map(|(key, value)| format!("{key} = {value}\n")).collect();
-    let length = length(original, variant, count);
-    let text = format!("length = \"{length}\"\nclients = {{ count = {count} }}\n{rest}");
-    let vocabulary = catalogue.vocabulary();
-    let scenario = parse(&original.id, &original.path, &text, &vocabulary).map_err(|diagnostics| {
-        let message =
-            format!("`{}` cannot run with {count} clients:\n{}", original.id, diagnostics.render(false));
-        Refused::bad(message, "choose another scenario, such as `contention`")
-    })?;
-    let plan = add_external_locks(catalogue, scenario, &vocabulary).plan(variant, 0);
-    let (system, workload) = lock_and_workload(catalogue, &plan).map_err(ReplayError::Internal)?;
-    let options = RunOptions { runtime, judge: false, measure: true, ..RunOptions::default() };
-    let result = catch_panic(|| run(&plan, system, workload, options)).map_err(ReplayError::Internal)?;
-    Ok(result.measures.unwrap_or_default().contention)
+    stop: &StopFlag,
+) -> Result<CrowdSeries, String> {
+    let (plan, largest) = (scenario.plan(variant, 0), scenario.largest_crowd.unwrap_or(0));
+    let mut series = CrowdSeries {
+        scenario: scenario.id.clone(),
+        variant: variant.to_owned(),
+        longest_hold: plan.workload.hold.max(),
+        longest_think: plan.workload.think.max(),
+        patience: plan.workload.patience,
+        points: Vec::new(),
+        not_run: None,
+    };
+    for count in CROWDS.into_iter().filter(|count| *count < largest).chain([largest]) {
+        let crowd = scenario.as_crowd(count, length(&plan, count)).plan(variant, 0);
+        let (system, workload) = lock_and_workload(catalogue, &crowd)?;
+        let options = RunOptions { runtime, judge: false, measure: true, ..RunOptions::default() };
+        let result = (!stop.is_raised()).then(|| catch_panic(|| run(&crowd, system, workload, options)));
+        match result.filter(|_| !stop.is_raised()).transpose()? {
+            Some(result) if result.end == EndOfRun::Complete => {
+                series.points.push((count, result.measures.unwrap_or_default().contention))
+            }
+            _ => return Ok(CrowdSeries { not_run: Some(count), ..series }),
+        }
+    }
+    Ok(series)
 }
 
 /// The simulated length of a run: enough for the servers to elect a leader, and then for every client to get
 /// the lock or give up.
-fn length(scenario: &Scenario, variant: &str, count: u64) -> Span {
-    let plan = scenario.plan(variant, 0);
+fn length(plan: &Plan, count: u64) -> Span {
     let election = match plan.variant.settings.get("election-timeout") {
         Some(SettingValue::Span(timeout)) => timeout.saturating_mul(2),
         _ => Span::ZERO,

@@ -105,15 +105,21 @@ impl Subject {
         Ok(all.variants().map(|(scenario, variant)| Subject::of(catalogue, scenario, variant)).collect())
     }
 
+    /// The same lock with the settings of this variant.
+    pub fn with_variant(self, catalogue: &Catalogue, variant: &Variant) -> Result<Subject, Refused> {
+        if variant.settings == self.variant.settings {
+            return Ok(self);
+        }
+        let scenario = named_locks::alone(catalogue, variant)?;
+        Ok(Subject::of(catalogue, &scenario, &scenario.variants[0]))
+    }
+
     /// Gives the locks the numbers of a job. Fails if one cannot take a value for which it has a setting, or if none can.
     pub fn for_job(catalogue: &Catalogue, mut all: Vec<Subject>, job: Job) -> Result<Vec<Subject>, Refused> {
         let mut variants = Vec::from_iter(all.iter().map(|subject| subject.variant.clone()));
         let notes = apply_job(&job, &mut variants, &catalogue.vocabulary())?;
         for (subject, variant) in all.iter_mut().zip(variants) {
-            if variant.settings != subject.variant.settings {
-                let scenario = named_locks::alone(catalogue, &variant)?;
-                *subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
-            }
+            *subject = subject.clone().with_variant(catalogue, &variant)?;
             (subject.job, subject.contradictions) = (job, contradictions(&job, catalogue, &variant));
         }
         notes.into_iter().for_each(|(index, note)| all[index].not_taken.push(note));

@@ -3,7 +3,7 @@
 use super::monitor::{Monitor, send_node_heartbeats};
 use super::{ConsulDefect, ConsulSettings};
 use crate::shared::background_renewal::OwnedTask;
-use crate::shared::polling::{UndoOnDrop, repeat_attempts};
+use crate::shared::polling::{TimedAcquire, UndoOnDrop, repeat_attempts};
 use crate::shared::session::{Session, SessionRules};
 use crate::stores::Purpose;
 use crate::stores::consul::{
@@ -53,14 +53,14 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
     }
 
     /// Opens a session, and keeps it alive.
-    pub(super) async fn session(&self, ask: &AcquireRequest) -> Reply<Rc<ConsulSession<E, P>>> {
+    pub(super) async fn session(&self, ask: &TimedAcquire) -> Reply<Rc<ConsulSession<E, P>>> {
         let known = self.shared.borrow().clone().filter(|session| !session.has_ended());
         if let Some(session) = known {
             return Reply::Done(session);
         }
         let opening = ConsulCommand::Open(self.settings.session_options());
         let logs = (&self.log, &self.log);
-        let opened = Session::open(&self.env, logs, &self.rules, opening, ask.wait_until).await;
+        let opened = Session::open(&self.env, logs, &self.rules, opening, ask.answer_by).await;
         if let Reply::Done(session) = &opened {
             session.keep_alive();
             let (env, log, settings) = (self.env.clone(), self.log.clone(), self.settings.clone());
@@ -73,7 +73,7 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
     }
 
     /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
-    async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<ConsulProof<E, P>>, Refusal> {
+    async fn try_acquire(&self, ask: &TimedAcquire) -> Result<Acquired<ConsulProof<E, P>>, Refusal> {
         let session = match self.session(ask).await {
             Reply::Done(session) => session,
             Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
@@ -83,7 +83,7 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
         let key = loop {
             self.wait_until_free(ask, &session).await?;
             let acquire = ConsulCommand::Acquire { key: ask.name.clone(), session: session.id };
-            match self.log.send(Purpose::Acquire, acquire, ask.wait_until).await {
+            match self.log.send(Purpose::Acquire, acquire, ask.answer_by).await {
                 Reply::Done(ConsulAnswer::Acquired(key)) => break key,
                 Reply::Done(ConsulAnswer::Held) => {}
                 Reply::Done(ConsulAnswer::Delayed) => {
@@ -108,11 +108,11 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
     /// Waits until no other session has the key.
     async fn wait_until_free(
         &self,
-        ask: &AcquireRequest,
+        ask: &TimedAcquire,
         session: &ConsulSession<E, P>,
     ) -> Result<(), Refusal> {
         let read = ConsulQuery::Key(ask.name.clone());
-        let mut found = self.log.query(Purpose::Acquire, read, ask.wait_until).await;
+        let mut found = self.log.query(Purpose::Acquire, read, ask.answer_by).await;
         while let Reply::Done(ConsulView::Key(key)) = found {
             if key.session.is_none_or(|holder| holder == session.id) {
                 return Ok(());
@@ -134,6 +134,7 @@ impl<E: Env, P: Members<ConsulState>> Lock for ConsulLock<E, P> {
     type Proof = ConsulProof<E, P>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<ConsulProof<E, P>> {
+        let ask = TimedAcquire::begin(&self.env, ask, self.settings.call_timeout);
         let attempt = async || self.try_acquire(&ask).await;
         repeat_attempts(&self.env, || self.settings.retry, ask.wait_until, attempt).await
     }

@@ -3,10 +3,11 @@
 use super::EtcdLock;
 use super::commands;
 use super::lock::{EtcdProof, EtcdSession};
+use crate::shared::polling::TimedAcquire;
 use crate::stores::Purpose;
 use crate::stores::etcd::EtcdKeyspace;
 use crate::stores::log::Members;
-use fencepost_lock::{AcquireRequest, Env, Released, Reply};
+use fencepost_lock::{Env, Released, Reply};
 use std::rc::Rc;
 
 /// Implements the defect `identity-per-session`.
@@ -14,7 +15,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     /// Returns one session for all owners in the process, which is a deliberate bug. The key's name depends
     /// on the session, so a second owner mistakes the first owner's key for its own and thinks it has the
     /// lock.
-    pub(super) async fn shared_session(&self, ask: &AcquireRequest) -> Reply<Rc<EtcdSession<E, P>>> {
+    pub(super) async fn shared_session(&self, ask: &TimedAcquire) -> Reply<Rc<EtcdSession<E, P>>> {
         let known = self.idle.borrow().last().filter(|session| !session.is_over()).cloned();
         if let Some(session) = known {
             return Reply::Done(session);

@@ -2,7 +2,7 @@
 
 use super::commands::{self, Place};
 use super::{EtcdDefect, EtcdSettings, read_write};
-use crate::shared::polling::repeat_attempts;
+use crate::shared::polling::{TimedAcquire, repeat_attempts};
 use crate::shared::session::{Session, SessionRules};
 use crate::stores::Purpose;
 use crate::stores::etcd::{
@@ -60,7 +60,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     }
 
     /// Takes an idle session from the pool or opens a new one, and starts its keep-alives.
-    async fn session(&self, ask: &AcquireRequest) -> Reply<Rc<EtcdSession<E, P>>> {
+    async fn session(&self, ask: &TimedAcquire) -> Reply<Rc<EtcdSession<E, P>>> {
         if self.settings.has(EtcdDefect::IdentityPerSession) {
             return self.shared_session(ask).await;
         }
@@ -80,9 +80,9 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         session
     }
 
-    pub(super) async fn open_session(&self, ask: &AcquireRequest) -> Reply<Rc<EtcdSession<E, P>>> {
+    pub(super) async fn open_session(&self, ask: &TimedAcquire) -> Reply<Rc<EtcdSession<E, P>>> {
         let grant = EtcdCommand::Grant { ttl: self.settings.ttl };
-        Session::open(&self.env, (&self.log, &self.log), &self.rules, grant, ask.wait_until).await
+        Session::open(&self.env, (&self.log, &self.log), &self.rules, grant, ask.answer_by).await
     }
 
     pub(super) fn return_to_pool(&self, session: &Rc<EtcdSession<E, P>>) {
@@ -95,7 +95,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     }
 
     /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
-    async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<EtcdProof<E, P>>, Refusal> {
+    async fn try_acquire(&self, ask: &TimedAcquire) -> Result<Acquired<EtcdProof<E, P>>, Refusal> {
         let session = match self.session(ask).await {
             Reply::Done(session) => session,
             Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
@@ -109,12 +109,12 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         };
         let key = commands::key_of(&own, session.id);
         let queue_up = commands::queue_up(&prefix, &key, session.id);
-        let Place { created, is_first } =
-            match self.log.send(Purpose::Acquire, queue_up, ask.wait_until).await {
-                Reply::Done(answer) => commands::place(answer).ok_or(Refusal::TimedOut)?,
-                Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
-                Reply::Unknown => return Ok(Acquired::Unknown),
-            };
+        let Place { created, is_first } = match self.log.send(Purpose::Acquire, queue_up, ask.answer_by).await
+        {
+            Reply::Done(answer) => commands::place(answer).ok_or(Refusal::TimedOut)?,
+            Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
+            Reply::Unknown => return Ok(Acquired::Unknown),
+        };
         if !is_first {
             self.wait_for_turn(ask, &rivals, created).await?;
         }
@@ -133,13 +133,13 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     /// Waits until every key with this prefix that is older than the revision `created` has been deleted.
     async fn wait_for_turn(
         &self,
-        ask: &AcquireRequest,
+        ask: &TimedAcquire,
         prefix: &Arc<str>,
         created: Revision,
     ) -> Result<(), Refusal> {
         loop {
             let before = KeySelection::LastBefore { prefix: prefix.clone(), revision: created };
-            let found = self.log.query(Purpose::Acquire, EtcdQuery::Get(before), ask.wait_until).await;
+            let found = self.log.query(Purpose::Acquire, EtcdQuery::Get(before), ask.answer_by).await;
             let Reply::Done(EtcdView::Found(before)) = found else { return Err(Refusal::TimedOut) };
             let Some(before) = before else { return Ok(()) };
             let deleted = KeyDeletion { key: before.key, created: before.created };
@@ -154,21 +154,21 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
 
     /// Checks that the contender's own key still exists. Its session may have expired while it waited in the
     /// queue.
-    async fn has_key(&self, ask: &AcquireRequest, key: &Arc<str>, created: Revision) -> bool {
+    async fn has_key(&self, ask: &TimedAcquire, key: &Arc<str>, created: Revision) -> bool {
         if self.settings.campaign || self.settings.has(EtcdDefect::WaitIgnoresOwnLease) {
             return true;
         }
         let mine = EtcdQuery::Get(KeySelection::Key(key.clone()));
-        let found = self.log.query(Purpose::Acquire, mine, ask.wait_until).await;
+        let found = self.log.query(Purpose::Acquire, mine, ask.answer_by).await;
         matches!(found, Reply::Done(EtcdView::Found(Some(mine))) if mine.created == created)
     }
 
     /// Renews the session right after a grant, and returns whether it is still alive. This gives the owner a
     /// fresh deadline; the old one may be wrong, because the monotonic clock stops while the machine sleeps.
     /// Returns `true` without renewing if the `deadline` setting is off.
-    async fn is_renewed(&self, ask: &AcquireRequest, session: &EtcdSession<E, P>) -> bool {
+    async fn is_renewed(&self, ask: &TimedAcquire, session: &EtcdSession<E, P>) -> bool {
         !self.settings.deadline
-            || (matches!(session.renew(ask.wait_until).await, Extended::Until(_)) && !session.has_ended())
+            || (matches!(session.renew(ask.answer_by).await, Extended::Until(_)) && !session.has_ended())
     }
 }
 
@@ -176,6 +176,7 @@ impl<E: Env, P: Members<EtcdKeyspace>> Lock for EtcdLock<E, P> {
     type Proof = EtcdProof<E, P>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<EtcdProof<E, P>> {
+        let ask = TimedAcquire::begin(&self.env, ask, self.settings.call_timeout);
         let attempt = async || self.try_acquire(&ask).await;
         repeat_attempts(&self.env, || self.settings.retry, ask.wait_until, attempt).await
     }

@@ -3,7 +3,7 @@
 use super::KubernetesSettings;
 use super::candidate::{Candidate, Observed};
 use crate::shared::background_renewal::OwnedTask;
-use crate::shared::polling::pause_before_retry;
+use crate::shared::polling::{TimedAcquire, pause_before_retry};
 use crate::stores::Purpose;
 use crate::stores::kubernetes::{LeaseObjects, LeaseQuery};
 use crate::stores::log::{LogClient, Members};
@@ -44,8 +44,9 @@ impl<E: Env, P: Members<LeaseObjects>> Lock for KubernetesLock<E, P> {
     type Proof = LeaderProof<E, P>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<LeaderProof<E, P>> {
+        let ask = TimedAcquire::begin(&self.env, ask, self.settings.renew_deadline);
         let candidate = Rc::new(Candidate::new(self, ask.name));
-        while !candidate.acquire_or_renew(Purpose::Acquire, ask.wait_until).await {
+        while !candidate.acquire_or_renew(Purpose::Acquire, ask.answer_by).await {
             if !pause_before_retry(&self.env, self.settings.poll(), ask.wait_until).await {
                 // Give up without cleaning up. An unanswered update may still make this candidate the holder,
                 // but nobody renews that lease, so it expires.

@@ -18,7 +18,7 @@
 use super::commands::{HolderQuery, LockView, RaftCommand, RaftOutcome, TurnWatch};
 use super::settings::{RaftSettings, Waiting};
 use super::table::LockTable;
-use crate::shared::polling::{UndoOnDrop, pause_in_background, repeat_attempts};
+use crate::shared::polling::{TimedAcquire, UndoOnDrop, pause_in_background, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::log::{CommandOutcome, LogClient, Members, PendingCommand};
 use fencepost_lock::{
@@ -33,6 +33,7 @@ impl<E: Env, P: Members<LockTable>> Lock for RaftLock<E, P> {
     type Proof = RaftProof;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<RaftProof> {
+        let ask = TimedAcquire::begin(&self.env, ask, self.settings.call_timeout);
         let pause = || self.env.random_span(self.settings.retry_min, self.settings.retry_max);
         repeat_attempts(&self.env, pause, ask.wait_until, async || self.try_acquire(&ask).await).await
     }
@@ -94,16 +95,16 @@ type Attempt = Result<Acquired<RaftProof>, Refusal>;
 
 impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
     /// Makes one attempt. Leaving without `settled` releases the lock, or the place in its queue, in the background.
-    async fn try_acquire(&self, ask: &AcquireRequest) -> Attempt {
-        let tenure = match self.log.begin_command(Purpose::Acquire, ask.wait_until).await {
+    async fn try_acquire(&self, ask: &TimedAcquire) -> Attempt {
+        let tenure = match self.log.begin_command(Purpose::Acquire, ask.answer_by).await {
             Reply::Done(pending) => Rc::new(pending),
             Reply::Refused | Reply::Unknown => return Ok(Acquired::Refused(Refusal::Unreachable)),
         };
         let clean_up = self.release_on_drop(&ask.name, &tenure);
         let sent_at = self.env.mono();
-        let command =
-            RaftCommand::Acquire { lock: ask.name.clone(), wait: self.settings.waiting == Waiting::Queue };
-        let called = self.log.call(Purpose::Acquire, &tenure, None, command, ask.wait_until).await;
+        let wait = ask.waits && self.settings.waiting == Waiting::Queue;
+        let command = RaftCommand::Acquire { lock: ask.name.clone(), wait };
+        let called = self.log.call(Purpose::Acquire, &tenure, None, command, ask.answer_by).await;
         let proof = RaftProof { lock: ask.name.clone(), tenure, holds: Cell::new(1) };
         match called {
             Reply::Done(CommandOutcome::Done(RaftOutcome::Granted { .. })) if self.is_too_slow(sent_at) => {
@@ -133,7 +134,7 @@ impl<E: Env, P: Members<LockTable>> RaftLock<E, P> {
 
     /// Waits in the lock's queue until the lock is granted. The client cannot know when the lease began, so
     /// it then extends the lease to get a reliable deadline.
-    async fn wait_for_turn(&self, ask: &AcquireRequest, proof: RaftProof, clean_up: UndoOnDrop) -> Attempt {
+    async fn wait_for_turn(&self, ask: &TimedAcquire, proof: RaftProof, clean_up: UndoOnDrop) -> Attempt {
         let (sent_at, token) = loop {
             let watch = TurnWatch { lock: ask.name.clone(), tenure: proof.tenure.name() };
             if !matches!(self.log.watch(Purpose::Acquire, watch, ask.wait_until).await, Reply::Done(_)) {

@@ -4,7 +4,7 @@ use super::clean_up::UnusedNode;
 use super::client::{Client, ZooKeeperSession};
 use super::contender::{Contender, Queued};
 use super::{ZooKeeperDefect, ZooKeeperSettings};
-use crate::shared::polling::repeat_attempts;
+use crate::shared::polling::{TimedAcquire, repeat_attempts};
 use crate::stores::Purpose;
 use crate::stores::log::Members;
 use crate::stores::zookeeper::{
@@ -40,9 +40,9 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
     }
 
     /// Tries once to acquire the lock. Returns an error if the caller should pause and retry.
-    async fn try_acquire(&self, ask: &AcquireRequest) -> Result<Acquired<ZooKeeperProof<E, P>>, Refusal> {
+    async fn try_acquire(&self, ask: &TimedAcquire) -> Result<Acquired<ZooKeeperProof<E, P>>, Refusal> {
         let mut contender = Contender::new(&self.client, ask.name.clone());
-        let Queued { session, node } = match contender.queue_up(ask.wait_until).await {
+        let Queued { session, node } = match contender.queue_up(ask.answer_by).await {
             Reply::Done(queued) => queued,
             Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
             Reply::Unknown => return Ok(Acquired::Unknown),
@@ -73,7 +73,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
     /// Waits until the contender's znode is first in the lock's queue.
     pub(super) async fn wait_for_turn(
         &self,
-        ask: &AcquireRequest,
+        ask: &TimedAcquire,
         session: &ZooKeeperSession<E, P>,
         node: &Znode,
     ) -> Result<(), Refusal> {
@@ -81,7 +81,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
         loop {
             let sent_at = self.client.env.mono();
             let place = ZooKeeperQuery::Place { session: session.id, path: node.path.clone() };
-            let found = log.query(Purpose::Acquire, place, ask.wait_until).await;
+            let found = log.query(Purpose::Acquire, place, ask.answer_by).await;
             let Reply::Done(ZooKeeperView::After(before)) = found else { return Err(Refusal::TimedOut) };
             session.record_renewal(sent_at);
             let Some(mut before) = before else { return Ok(()) };
@@ -95,7 +95,7 @@ impl<E: Env, P: Members<Tree>> ZooKeeperLock<E, P> {
             if self.client.settings.has(ZooKeeperDefect::Herd) {
                 let holder = ZooKeeperQuery::First { parent: before.parent.clone() };
                 if let Reply::Done(ZooKeeperView::First(Some(holder))) =
-                    log.query(Purpose::Acquire, holder, ask.wait_until).await
+                    log.query(Purpose::Acquire, holder, ask.answer_by).await
                 {
                     before = holder.path;
                 }
@@ -111,6 +111,7 @@ impl<E: Env, P: Members<Tree>> Lock for ZooKeeperLock<E, P> {
     type Proof = ZooKeeperProof<E, P>;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<ZooKeeperProof<E, P>> {
+        let ask = TimedAcquire::begin(&self.client.env, ask, self.client.settings.call_timeout);
         let attempt = async || self.try_acquire(&ask).await;
         repeat_attempts(&self.client.env, || self.client.settings.retry, ask.wait_until, attempt).await
     }

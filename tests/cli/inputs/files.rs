@@ -1,9 +1,9 @@
 //! Tests encodings, size limits, bare numbers and logs of pauses.
 
 use crate::support::{CATALOGUE, TempProject};
-use fencepost_job::file::LoadedJob;
 use fencepost_model::Span;
 use fencepost_scenario::parse_advice;
+use fencepost_sweep::job_file::LoadedJob;
 
 const ADVICE: &str = "lock = { preset = 'redis-py', timeout = 10 }\n";
 
@@ -19,7 +19,7 @@ fn every_toml_file_may_be_utf_16() {
     project.run("run a.toml").expect(1, &["Für Bestellungen", "3 runs"]);
     project.run("run a.toml --accept-weaker").expect(0, &["Accepted"]);
     project.write("lock.toml", utf_16(ADVICE));
-    let job = LoadedJob::read(&CATALOGUE, &project.path("lock.toml")).unwrap();
+    let job = LoadedJob::read(&CATALOGUE.vocabulary(), &project.path("lock.toml")).unwrap();
     assert_eq!(job.file.locks[0].advice.variant.lease(), Some(Span::from_secs(10)));
 }
 

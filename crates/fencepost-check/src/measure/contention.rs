@@ -7,9 +7,11 @@ use fencepost_model::{
     BeliefEnd, Call, ClientEvent, Event, EventKind, Instant, LockId, LogChange, Outcome, Refusal, StoreEvent,
     TenureEvent, TenureId,
 };
+use serde::{Deserialize, Serialize};
 
 /// The contention in one run or in many, for all their locks together. Times are in microseconds.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
 pub struct ContentionMetrics {
     /// The total simulated time that these metrics cover.
     pub observed: u64,

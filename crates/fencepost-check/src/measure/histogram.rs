@@ -1,7 +1,9 @@
 //! A histogram with fixed buckets, so that histograms from different runs can be merged.
 
+use serde::{Deserialize, Serialize};
+
 /// Counts whole numbers in buckets whose upper bounds are 0, 1, 2, 5, 10, 20, 50 and so on.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Histogram {
     counts: Vec<u64>,
     pub count: u64,

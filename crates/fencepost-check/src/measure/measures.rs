@@ -8,6 +8,8 @@ use std::collections::BTreeMap;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case", default)]
 pub struct Measures {
+    /// The time of the first election. Zero for a lock without a leader, and up to stored run 9.
+    pub ready_us: u64,
     /// When measuring stopped, which is when the final fault-free period began.
     pub until_us: u64,
     /// The number of owners, excluding the probes that test the lock at the end of the run.
@@ -87,7 +89,7 @@ pub enum Victim {
     Server,
 }
 
-/// The time for which locks were held, free or blocked, summed over all locks. The total is the measured time
+/// The time for which locks were held, free or blocked, summed over all locks. The total is the time since the first election,
 /// multiplied by the number of locks.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -9,14 +9,16 @@ use super::{GrantTaken, Measures};
 use crate::LockState;
 use crate::property::ExclusiveEffect;
 use fencepost_model::{
-    Call, ClientEvent, Event, EventKind, Instant, LockId, OpTag, Outcome, ProcessRole, Refusal,
-    ResourceEvent, Roster, TenureId,
+    Call, ClientEvent, Event, EventKind, Instant, LockId, LogChange, OpTag, Outcome, ProcessRole, Refusal,
+    ResourceEvent, Roster, StoreEvent, TenureId,
 };
 
 #[derive(Debug)]
 pub struct Meter {
     /// Whether only the acquires and the overruns are measured.
     is_lean: bool,
+    /// Whether the first election is over. The time before it is neither idle nor blocked.
+    has_leader: bool,
     measures: Measures,
     /// The tenure whose belief has last begun or was last extended, and the time of that.
     last_renewal: Option<(TenureId, Instant)>,
@@ -41,6 +43,7 @@ impl Meter {
         let owners = roster.owners.iter().filter(|owner| !probes(&owner.process.index())).count();
         Meter {
             is_lean: false,
+            has_leader: false,
             measures: Measures { owners: owners as u32, ..Measures::default() },
             last_renewal: None,
             released: vec![None; locks],
@@ -102,6 +105,15 @@ impl Meter {
             self.recoveries.began(tenure, state);
         }
         self.windows.note(event, state, &self.recoveries);
+        if !self.has_leader
+            && matches!(
+                event.kind,
+                EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. })
+            )
+        {
+            self.has_leader = true;
+            self.durations.forget_past(state.now());
+        }
         self.durations.note(state);
         self.contention.note(event, state);
         self.grants.note(state.changes().grant, LockState::granted, state);
@@ -168,12 +180,14 @@ impl Meter {
         }
     }
 
-    pub fn finish(self, state: &LockState) -> Measures {
+    /// `ready` is the time of the first election.
+    pub fn finish(self, state: &LockState, ready: Instant) -> Measures {
         let until = state.calm_tail_start().unwrap_or_else(|| state.now());
         if self.is_lean {
             return Measures { until_us: until.0 / 1_000, ..self.measures };
         }
         Measures {
+            ready_us: ready.0 / 1_000,
             until_us: until.0 / 1_000,
             time: self.durations.close(until),
             grant_overlaps_us: self.grants.close(until),

@@ -53,6 +53,12 @@ impl StateDurations {
         }
     }
 
+    /// Counts from this instant on.
+    pub fn forget_past(&mut self, now: Instant) {
+        self.locks.iter_mut().for_each(|(_, since)| *since = now);
+        self.spent = TimeShares::default();
+    }
+
     pub fn close(mut self, at: Instant) -> TimeShares {
         for (spent, since) in &self.locks {
             self.spent.add(*spent, *since, at);

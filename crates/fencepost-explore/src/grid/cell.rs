@@ -4,7 +4,7 @@ use super::{Harm, Story, severity};
 use fencepost_model::property_name::{
     CAPACITY, EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT, FENCING, OPERATION_PROPERTIES, PROGRESS,
 };
-use fencepost_model::{Span, Standing};
+use fencepost_model::{Span, Standing, UseCase};
 use fencepost_sweep::store::{StoredJob, StoredMargin, StoredRow, StoredRun, StoredViolation};
 use fencepost_sweep::{ConditionResult, StandingKind, is_two_holders};
 use serde::{Deserialize, Serialize};
@@ -57,18 +57,11 @@ pub enum Outage {
     Endless,
 }
 
-/// Rounded, and in hours if need be: `93 ms`, `31 s`, `2 h 11 min`.
 impl std::fmt::Display for Outage {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let Outage::Lasts(length) = self else { return f.write_str("endless") };
-        let millis = length.as_millis();
-        let [tenths, seconds, minutes] = [100, 1_000, 60_000].map(|unit| (millis + unit / 2) / unit);
-        match millis {
-            ..1_000 => write!(f, "{millis} ms"),
-            _ if tenths < 100 => write!(f, "{}.{} s", tenths / 10, tenths % 10),
-            _ if seconds < 300 => write!(f, "{seconds} s"),
-            _ if minutes < 60 => write!(f, "{minutes} min"),
-            _ => write!(f, "{} h {} min", minutes / 60, minutes % 60),
+        match self {
+            Outage::Lasts(length) => f.write_str(&length.rounded()),
+            Outage::Endless => f.write_str("endless"),
         }
     }
 }
@@ -294,7 +287,13 @@ fn doubt(row: &StoredRow, is_repeatable: bool) -> Option<Doubt> {
     if let Some((event, _)) = row.sights.iter().find(|(_, result)| is_unseen(result)) {
         return unclear(format!("`{event}` never happened"));
     }
-    if !row.seen.iter().any(|(event, _)| event == "contention") {
+    if let Some(shortfall) = row.shortfalls.iter().find(|it| it.floor.is_none()) {
+        return unclear(shortfall.sentence.clone());
+    }
+    // A scheduled job is done twice by a client that comes after the holder has left.
+    let is_scheduled = row.head.use_case.as_deref().and_then(UseCase::of).is_some_and(UseCase::is_scheduled);
+    let is_seen = |wanted: &str| row.seen.iter().any(|(event, _)| event == wanted);
+    if !(is_seen("contention") || is_scheduled && is_seen("hand-over")) {
         return unclear("no two clients ever competed for the lock".to_owned());
     }
     row.search.as_ref().map_or(Some(Doubt::NotSearched), |search| search.unclear.clone().map(Doubt::Unclear))

@@ -33,7 +33,7 @@ use fencepost_scenario::Scenario;
 use fencepost_sim::{INTERRUPTED, Interruption, RunResult, Runtime};
 use fencepost_sweep::selection::origin::origin_of;
 use fencepost_sweep::{
-    Catalogue, Refused, ReplayError, ScenarioIndex, StopFlag, record_if_short, run_guarded,
+    Catalogue, Harm, Refused, ReplayError, ScenarioIndex, StopFlag, record_if_short, run_guarded,
 };
 use regression::SmallestRun;
 pub use scenario_draft::ScenarioDraft;
@@ -89,6 +89,11 @@ pub fn shrink(
 ) -> Result<Shrunk, ReplayError> {
     let (plan, scenario) = case_of(catalogue, index, what)?;
     let result = run_guarded(catalogue, &plan, runtime, false).map_err(ReplayError::Internal)?;
+    // A case such as `@fencing` names the harm that its test is about.
+    let broken = kept::broken_in(&result);
+    let named = broken.iter().find(|it| Some(Harm::of_property(it.property)) == Harm::of_case(what));
+    let property =
+        property.or(named.filter(|it| Harm::of_property(it.property) != Harm::Data).map(|it| it.property));
     let most_severe = violation_to_keep(&result, property, what)?;
     let attempts = Attempts::new(catalogue, &plan, runtime, stop);
     if property.is_some() || most_severe.violation(&result).is_some_and(Violation::ends_the_run) {

@@ -206,7 +206,9 @@ pub(super) fn has_rival(
     let stayed = measures.owners > 1
         && plan.workload.per_owner.is_none_or(waits)
         && Span::from_micros(measures.until_us) >= at + takeover;
-    (took_over || stayed) && Sight::Contention.is_in(run)
+    // A scheduled job is done twice by a client that comes after the holder has left.
+    let needs_no_waiting = took_over && plan.workload.is_scheduled();
+    needs_no_waiting || (took_over || stayed) && Sight::Contention.is_in(run)
 }
 
 fencepost_model::named! {

@@ -2,7 +2,6 @@
 
 use super::JobAnswer;
 use crate::changes::steps::Steps;
-use crate::file::LoadedJob;
 use crate::headroom_search::{HeadroomOptions, HeadroomResult, LockSearch, search};
 use crate::margins::hazard::{HazardFacts, scenarios_of, stated_amount};
 use crate::margins::hazard_result::HazardResult;
@@ -17,6 +16,7 @@ use fencepost_model::number_text::counted;
 use fencepost_model::{Hazard, Span};
 use fencepost_scenario::Advice;
 use fencepost_sweep::ReplayError;
+use fencepost_sweep::job_file::LoadedJob;
 use fencepost_sweep::store::SettingChange;
 use serde::{Deserialize, Serialize};
 use std::num::NonZero;

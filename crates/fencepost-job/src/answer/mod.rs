@@ -175,7 +175,7 @@ impl JobAnswer {
             obeys_deadline: job.rows[0].job.obeys_deadline,
             command: request.command.clone(),
             compares_locks: request.compares_locks(),
-            measured: request.guard().map(|guard| guard.job.measured()).unwrap_or_default(),
+            measured: request.guard().map(|guard| crate::file_rows::measured(&guard.job)).unwrap_or_default(),
             ..JobAnswer::default()
         }
     }

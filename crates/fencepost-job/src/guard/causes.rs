@@ -3,11 +3,11 @@
 use super::losses::Loss;
 use super::{GuardedLock, Regression};
 use crate::changes::steps::Steps;
-use crate::file::overrides::PlacedLock;
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
 use fencepost_model::Span;
+use fencepost_sweep::job_file::overrides::PlacedLock;
 use fencepost_sweep::store::SettingChange;
 
 pub(super) struct Causes<'a> {
@@ -73,7 +73,7 @@ impl Causes<'_> {
     }
 
     fn reverted(&self, change: &SettingChange) -> Option<JobRow> {
-        self.placed.job.reverted(self.job.what_if.catalogue, self.placed.index, change)
+        crate::file_rows::reverted(self.placed, change, &self.job.what_if.catalogue.vocabulary())
     }
 
     fn restoring_lease(&self, row: &JobRow, losses: &[Loss]) -> Option<Span> {

@@ -4,14 +4,14 @@ use super::causes::Causes;
 use super::hazards::{FloorFailure, floor_failures};
 use super::losses::{losses, notices};
 use super::sources::{changed_references, merged, unchecked_places};
-use super::writing::{Accept, with_floors};
+use super::writing::with_floors;
 use super::{GuardResult, GuardedLock, Measured, Notice, NoticeLevel};
-use crate::file::LoadedJob;
 use crate::headroom_search::LockSearch;
 use crate::margins::limits::LockLimits;
 use crate::margins::table::SearchedJob;
-use fencepost_scenario::Advice;
+use fencepost_scenario::{Accept, Advice};
 use fencepost_sweep::Refused;
+use fencepost_sweep::job_file::LoadedJob;
 use fencepost_sweep::store::SettingChange;
 
 pub struct Guard {
@@ -44,7 +44,7 @@ impl Guard {
         assert_eq!([limits.len(), searches.len()], [self.job.placed_locks().len(); 2]);
         let is_stopped = searched.what_if.stop.is_raised();
         let accepted_text = if is_stopped { None } else { self.accepted_text(limits)? };
-        let read = |text| LoadedJob::of_text(searched.what_if.catalogue, &self.job.path, text);
+        let read = |text| LoadedJob::of_text(&searched.what_if.catalogue.vocabulary(), &self.job.path, text);
         let accepted = accepted_text.as_deref().map(read).transpose()?;
         let job = accepted.as_ref().unwrap_or(&self.job);
         let mut result = GuardResult {

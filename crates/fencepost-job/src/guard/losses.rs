@@ -6,6 +6,7 @@ use crate::margins::limits::{ColumnLimit, GuardedHarm, LockLimits};
 use crate::margins::what_if::Tolerated;
 use fencepost_explore::grid::Outage;
 use fencepost_model::{Gate, Span};
+use fencepost_scenario::Figure;
 use fencepost_sweep::store::{SettingChange, is_longer_outage};
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -183,7 +184,7 @@ fn outage(now: Measured<'_>, before: Option<Measured<'_>>) -> Option<Notice> {
                 (Unclear, format!("`{OUTAGE_FLOOR}` cannot be checked, because no outage was measured"))
             }
             (Some(outage), Some(Floor::UpTo(most)), _) if outage > Outage::Lasts(most) => {
-                (Failure, format!("the longest outage is {outage}, and `{OUTAGE_FLOOR}` allows {most}"))
+                (Failure, Figure::Outage.shortfall(outage, most.0))
             }
             (Some(Outage::Lasts(new)), _, Some(Outage::Lasts(old))) if !is_longer_outage(old, new) => {
                 return None;

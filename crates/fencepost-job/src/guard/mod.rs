@@ -7,15 +7,15 @@ pub(crate) mod losses;
 mod sources;
 pub mod writing;
 
-pub use crate::file::reference::Place;
+pub use fencepost_sweep::job_file::reference::Place;
 pub use hazards::{FloorFailure, floor_failures};
 pub use judge::{Baseline, Guard};
 pub use losses::{Floor, Loss, todays_floors};
 
-use crate::file::keys;
-use crate::file::overrides::PlacedLock;
 use crate::margins::limits::LockLimits;
 use fencepost_model::Span;
+use fencepost_sweep::job_file::keys;
+use fencepost_sweep::job_file::overrides::PlacedLock;
 use fencepost_sweep::store::SettingChange;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;

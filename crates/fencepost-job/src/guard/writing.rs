@@ -1,15 +1,15 @@
 //! Writes a job file, and gives it today's margins as floors.
 
+use super::GuardedLock;
 use super::losses::{Floor, todays_floors};
-use super::{GuardedLock, OUTAGE_FLOOR};
-use crate::file::{LoadedJob, keys};
 use crate::kind::JobKind;
 use crate::margins::limits::{GuardedHarm, LockLimits};
 use crate::rows::JobRow;
-use crate::scenarios::times::{whole_seconds, work_under};
+use crate::scenarios::times::work_under;
 use fencepost_explore::grid::Outage;
 use fencepost_model::{Gate, Span};
-use fencepost_scenario::{Job, Variant, Vocabulary};
+use fencepost_scenario::{Accept, Figure, Job, Variant, Vocabulary};
+use fencepost_sweep::job_file::{LoadedJob, keys};
 use toml_edit::{DocumentMut, Key};
 
 /// The oldest format that has floors for margins. Writing a newer one would lock out the builds that workflows have pinned.
@@ -17,21 +17,10 @@ const FORMAT_OF_FLOORS: i64 = 2;
 /// The oldest format whose `workload` is run.
 const FORMAT_OF_KINDS: i64 = 4;
 
-/// A new floor for outages allows this many times the longest of today.
-const OUTAGE_FACTOR: u64 = 2;
-
 const HEAD: &str = "\
 # `fencepost compare lock.toml` fails if a margin falls below its floor. A floor of \"0s\" accepts that harm.
 # A value can come from your application: lease = { from = \"application.yml\", key = \"lock.lease\" }
 ";
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Accept {
-    /// Floors are added and raised.
-    Stronger,
-    /// They are lowered too.
-    Weaker,
-}
 
 /// A job file without floors. `named` are the locks of `rows` before they took the numbers of the job.
 pub fn new_file(named: &[Variant], rows: &[JobRow], vocabulary: &Vocabulary) -> String {
@@ -101,13 +90,15 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
         }
         let has_data = same_lock.clone().any(|(_, limits)| limits.of_data().next().is_some());
         // For a job without data, the worst that a change can do is to keep it from running.
-        if !has_data && !old.contains_key(OUTAGE_FLOOR) {
-            let outages = same_lock.map(|(_, limits)| limits.outage);
-            if let Some(Some(Outage::Lasts(longest))) = outages.max() {
-                let path = [&lock.table[..], &["floor".to_owned(), "outage".to_owned()]].concat();
-                let allowed = whole_seconds(longest.saturating_mul(OUTAGE_FACTOR));
-                keys::set(&mut document, &path, Some(allowed.to_string().into()))?;
-            }
+        let is_limited = !has_data || lock.longest_outage.is_some();
+        let path = [&lock.table[..], &["floor".to_owned(), Figure::Outage.word().to_owned()]].concat();
+        if let Some(Some(Outage::Lasts(longest))) = same_lock.map(|(_, limits)| limits.outage).max()
+            && let Some(floor) =
+                Figure::Outage.accepted(lock.longest_outage.map(|it| it.0), longest.0, accept)
+            && is_limited
+            && !job.origins.contains_key(&path)
+        {
+            keys::set(&mut document, &path, Some(Figure::Outage.to_toml(floor)))?;
         }
         for (column, own) in &all {
             let of_column = all.iter().filter(|(other, _)| other.key() == column.key());

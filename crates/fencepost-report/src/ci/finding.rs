@@ -1,11 +1,12 @@
 //! Lists the results of a sweep that are not as expected.
 
-use crate::comparison::{TO_ACCEPT_MARGIN, change_in_words, gone_rows, margin_in_words};
+use crate::comparison::{TO_ACCEPT_FIGURE, TO_ACCEPT_MARGIN, change_in_words, gone_rows, margin_in_words};
+use crate::figures;
 use crate::formatting::counted;
 use fencepost_explore::grid::Harm;
 use fencepost_sweep::store::{
-    ChangeKind, Comparison, MarginChange, MarginTrend, PropertyChange, RowChanges, StoredProperty, StoredRow,
-    quoted,
+    ChangeKind, Comparison, FigureChange, FigureTrend, MarginChange, MarginTrend, PropertyChange, RowChanges,
+    StoredProperty, StoredRow, quoted,
 };
 use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 
@@ -45,7 +46,7 @@ pub fn findings(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> Vec<CiFindi
     all
 }
 
-/// Returns a finding for each safety property that got worse, and for each margin that got smaller.
+/// Returns a finding for each safety property that got worse, each margin that got smaller, and each figure with a floor that got worse.
 pub(super) fn worse(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFinding> {
     let of_change = |change: &PropertyChange| {
         let row = row_of(rows, &change.scenario, &change.variant)?;
@@ -55,7 +56,13 @@ pub(super) fn worse(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFindin
     };
     let smaller = of_margins(comparison, rows, MarginTrend::Smaller);
     let unknown = of_margins(comparison, rows, MarginTrend::Unknown);
-    comparison.worse().filter_map(of_change).chain(smaller).chain(unknown).collect()
+    comparison
+        .worse()
+        .filter_map(of_change)
+        .chain(smaller)
+        .chain(unknown)
+        .chain(of_figures(comparison, rows, FigureTrend::Worse))
+        .collect()
 }
 
 /// Returns a warning for each check that the change itself has weakened or removed.
@@ -67,6 +74,8 @@ pub(super) fn weakened(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFin
         Some(finding(row, &change.property, RowStatus::Ok, title, change_in_words(change), None))
     }));
     all.extend(of_margins(comparison, rows, MarginTrend::Accepted));
+    all.extend(of_figures(comparison, rows, FigureTrend::Accepted));
+    all.extend(of_figures(comparison, rows, FigureTrend::WorseWithoutFloor));
     let gone =
         gone_rows(comparison).map(|title| of_whole_run("baseline", &title, &comparison.gone.join(", ")));
     all.extend(gone.map(|it| CiFinding { status: RowStatus::Ok, ..it }));
@@ -88,6 +97,20 @@ fn of_margins(comparison: &Comparison, rows: &[StoredRow], trend: MarginTrend) -
         Some(CiFinding { next, ..finding(row, property, status, margin_in_words(margin), text, None) })
     };
     comparison.margins(trend).filter_map(of_margin).collect()
+}
+
+fn of_figures(comparison: &Comparison, rows: &[StoredRow], trend: FigureTrend) -> Vec<CiFinding> {
+    let (status, help) = match trend {
+        FigureTrend::Worse => (RowStatus::Unexpected, TO_ACCEPT_FIGURE),
+        FigureTrend::WorseWithoutFloor => (RowStatus::Ok, "With a key under `[floor]`, this would fail."),
+        _ => (RowStatus::Ok, "The new floor allows that."),
+    };
+    let of_figure = |(changes, change): (&RowChanges, &FigureChange)| {
+        let row = row_of(rows, &changes.scenario, &changes.variant)?;
+        let (title, seed) = (figures::change_in_words(change), change.shift.map(|it| it.seed));
+        Some(finding(row, change.figure.word(), status, title, help.to_owned(), seed))
+    };
+    comparison.figures().filter(|(_, it)| it.trend == trend).filter_map(of_figure).collect()
 }
 
 fn row_of<'a>(rows: &'a [StoredRow], scenario: &str, variant: &str) -> Option<&'a StoredRow> {
@@ -148,6 +171,11 @@ fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFinding> {
             counted(row.runs, "run")
         );
         finding(row, sight, RowStatus::Unclear, format!("no run saw {sight}"), text, None)
+    }));
+    all.extend(row.shortfalls.iter().filter(|it| it.status > RowStatus::Deferred).map(|it| {
+        let help =
+            it.floor.map_or(figures::TO_ALLOW_NO_JOB.to_owned(), |_| figures::to_accept(&row.of.called));
+        finding(row, it.figure.word(), it.status, it.sentence.clone(), help, Some(it.seed))
     }));
     all.extend(row.head.unused.iter().map(|unused| {
         let title = format!("{} is not used as given", unused.key);

@@ -6,6 +6,7 @@ use super::finding::CiFinding;
 use super::verdict::RunVerdict;
 use crate::formatting::counted;
 use crate::stored::missing_runs;
+use fencepost_scenario::Figure;
 use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
 use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus, Summary};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
@@ -92,6 +93,17 @@ fn cases(row: &StoredRow, verdict: &RunVerdict<'_>) -> Vec<TestCase> {
             _ => TestCaseStatus::success(),
         };
         cases.push(case(row, &format!("sometimes {sight}"), status));
+    }
+    for figure in Figure::all() {
+        let is_deferred =
+            row.shortfalls.iter().any(|it| it.figure == figure && it.status == RowStatus::Deferred);
+        let status = match finding(figure.word()) {
+            Some(finding) => failed(finding),
+            None if is_deferred => skipped("it falls short so far, and other seeds decide"),
+            None if row.head.expect.floors.contains_key(&figure) => TestCaseStatus::success(),
+            None => continue,
+        };
+        cases.push(case(row, figure.word(), status));
     }
     for finding in row.head.unused.iter().filter_map(|unused| finding(&unused.key)) {
         cases.push(case(row, &format!("value of {}", finding.what), failed(finding)));

@@ -1,6 +1,6 @@
 //! Selects the locks whose costs are compared, and the runs to compare them on.
 //!
-//! The contestants are the locks of the grid's main table that have no bug on purpose. Runs are paired: a seed counts
+//! The contestants are the locks of the shared table that have no bug on purpose. Runs are paired: a seed counts
 //! only if every kind of fault took effect for every contestant that it applies to. Failures are not counted here,
 //! but in the grid, over all runs.
 
@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, BTreeSet};
 /// The lock variants that a report compares, in the order of the stored results.
 pub struct Contest<'a> {
     pub loaded: &'a LoadedRun,
-    /// The grid's main table; `None` if it has no contestant.
+    /// The table of the shared designs; `None` if there is none, or it has no contestant.
     pub table: Option<&'a GridTable>,
     pub contestants: Vec<Contestant<'a>>,
     /// The scenario without faults. If there are several, the one with the most runs.
@@ -51,7 +51,7 @@ impl<'a> Contest<'a> {
                 rows,
             })
         };
-        let table = loaded.grid.main_table();
+        let table = loaded.shared_table();
         let contestants: Vec<_> =
             table.iter().flat_map(|table| &table.locks).filter_map(contestant).collect();
         let table = table.filter(|_| !contestants.is_empty());

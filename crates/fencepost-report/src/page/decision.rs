@@ -5,7 +5,7 @@ use super::format::{list, share, thousands};
 use super::recommendation::{LockResults, Requirement};
 use super::short_answer::ShortAnswer;
 use super::summary::{choices, status};
-use super::{DataSheets, LoadedRun, ReportContext};
+use super::{DataSheets, LoadedRun, ReportContext, questions};
 use crate::formatting::{escape_markdown, inline_code};
 use crate::grid::{self, safety::extent};
 use fencepost_explore::grid::{Harm, LockTotal};
@@ -31,6 +31,15 @@ pub fn decision(loaded: &LoadedRun, sheets: &DataSheets) -> String {
         );
     }
     let status = status(loaded);
+    if loaded.shared_table().is_none() {
+        return format!(
+            "# {}\n\n- Evidence: {command}, {runs} stress runs, fencepost {version}\n\n{} {status}.\n\n{}\n\
+             To choose a lock, give the scenarios one file of designs as their `lock-list`.\n",
+            questions::TITLE,
+            report.own_locks(),
+            questions::markdown(&report)
+        );
+    }
     let mut text = format!(
         "# Which distributed lock\n\n\
          - Status: proposed\n\

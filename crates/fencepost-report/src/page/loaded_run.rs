@@ -3,13 +3,14 @@
 use crate::ci::RunVerdict;
 use crate::stored::missing_runs;
 use fencepost_check::measure::Measures;
-use fencepost_explore::grid::{Grid, RunHarms};
+use fencepost_explore::grid::{Grid, GridLock, GridTable, RunHarms};
 use fencepost_job::JobAnswer;
 use fencepost_job::guard::GuardResult;
 use fencepost_sweep::store::{
-    CaseHead, Comparison, Head, LANES_FILE, MissingRuns, STORY_FILE, StoredRow, StoredRun, StoredSweep,
+    CaseHead, Comparison, Head, LANES_FILE, MissingRuns, STORY_FILE, ScenarioHead, StoredRow, StoredRun,
+    StoredSweep,
 };
-use fencepost_sweep::{Refused, RowStatus, Summary};
+use fencepost_sweep::{CrowdSeries, Refused, RowStatus, Summary};
 use std::fs;
 use std::path::PathBuf;
 
@@ -31,6 +32,7 @@ pub struct LoadedRun {
     pub stories: Vec<(PathBuf, CaseHead)>,
     /// The failures by lock and scenario.
     pub grid: Grid,
+    pub crowds: Vec<CrowdSeries>,
     /// `None` unless `compare` has made the run.
     #[doc(hidden)]
     pub answer: Option<JobAnswer>,
@@ -73,7 +75,19 @@ impl LoadedRun {
         let (rows, missing, torn) = (whole.rows, whole.missing, whole.torn);
         let grid = Grid::of(&head, &rows, harms);
         let answer = grid.main_table().map(|table| JobAnswer::stored(stored, table)).transpose()?.flatten();
-        Ok(LoadedRun { head, rows, missing, torn, measured, cases, stories, grid, answer })
+        let crowds = stored.crowds()?;
+        Ok(LoadedRun { head, rows, missing, torn, measured, cases, stories, grid, crowds, answer })
+    }
+
+    /// The table of the designs that most scenarios share; `None` if each scenario has locks of its own.
+    pub(super) fn shared_table(&self) -> Option<&GridTable> {
+        let table = self.grid.main_table()?;
+        let is_alike = |it: &&ScenarioHead| it.is_pattern() == table.columns[0].scenario.is_pattern();
+        let has_most = table.columns.len() * 2 > self.head.scenarios.iter().filter(is_alike).count();
+        let is_same_in_all = |lock: &GridLock| {
+            lock.varying.is_empty() && lock.cells.iter().flatten().count() * 2 > lock.cells.len()
+        };
+        (self.answer.is_some() || has_most && table.locks.iter().any(is_same_in_all)).then_some(table)
     }
 
     /// The verdict on a job file; `None` if the run has none.

@@ -10,7 +10,6 @@
 //!                  measures      at what cost
 //! ```
 
-mod contention;
 mod contest;
 mod cost;
 mod data_sheets;
@@ -18,6 +17,7 @@ mod decision;
 pub(crate) mod format;
 mod loaded_run;
 mod plot;
+mod questions;
 mod recommendation;
 mod section;
 mod short_answer;
@@ -26,13 +26,14 @@ mod summary;
 #[cfg(test)]
 mod tests;
 
-pub use contention::{CrowdSeries, contention_page};
 pub use data_sheets::DataSheets;
 pub use decision::decision;
 pub use loaded_run::LoadedRun;
 pub use short_answer::{Verdict, after_table, answer_line, job_table, short_answer, story_command};
 pub use summary::{job_summary, summary};
 
+use crate::figures::{self, RowFigures};
+use crate::grid::safety::Answer;
 use contest::Contest;
 use fencepost_explore::grid::GridTable;
 use maud::{DOCTYPE, Markup, PreEscaped, html};
@@ -79,6 +80,29 @@ impl<'a> ReportContext<'a> {
             .flat_map(|job| job.named())
             .any(|row| row.facts.as_ref().is_some_and(|facts| facts.cost.is_some()));
         !has_facts || !section::OF_COSTS.contains(&section)
+    }
+
+    /// The headline about the shared designs. Without any, it counts no locks, because they are unrelated.
+    fn answer(&self) -> Answer {
+        match self.loaded.shared_table() {
+            Some(table) => Answer::of(&[table]),
+            None => Answer {
+                headline: questions::TITLE.to_owned(),
+                word: None,
+                sentences: vec![self.own_locks()],
+            },
+        }
+    }
+
+    fn own_locks(&self) -> String {
+        let scenarios = format::counted(self.loaded.head.scenarios.len() as u64, "scenario");
+        format!("These {scenarios} have different locks, so the locks are not compared.")
+    }
+
+    /// The conditions on which the results without damage rest. An answer of `compare` states its own.
+    fn notes(&self) -> Vec<String> {
+        let rows = self.loaded.rows.iter().filter(|_| self.loaded.answer.is_none());
+        figures::notes(&Vec::from_iter(rows.map(RowFigures::of_stored)))
     }
 
     pub fn has_real_systems(&self) -> bool {

@@ -5,13 +5,13 @@ use super::recommendation::{
     EXTERNAL_WORK, IDEMPOTENCY_ADVICE, LockResults, Requirement, provider_failure, scope,
 };
 use super::short_answer::ShortAnswer;
-use super::{DataSheets, LoadedRun, ReportContext};
-use crate::comparison::{NOTHING_IN_COMMON, change_in_words, margin_lines};
+use super::{DataSheets, LoadedRun, ReportContext, questions};
+use crate::comparison::{NOTHING_IN_COMMON, WORSE, change_in_words, margin_lines};
 use crate::formatting::{either, escape_markdown, inline_code, markdown_sentence, short_name};
-use crate::grid::{self, safety::Answer};
+use crate::grid;
 use fencepost_explore::grid::Harm;
 use fencepost_sweep::RowStatus;
-use fencepost_sweep::store::{MarginTrend, quoted};
+use fencepost_sweep::store::quoted;
 use std::fmt::Write;
 
 /// The maximum number of results to list individually.
@@ -41,11 +41,17 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
     let rows = counted(loaded.rows.len() as u64, "row");
     let expected = status(loaded);
     let runs = thousands(loaded.runs());
-    let answer = Answer::of(&report.tables);
+    let answer = report.answer();
     let word = answer.word.map(|word| format!(" {word}")).unwrap_or_default();
     let mut text =
         format!("# {}{word}\n\n{}\n\n", answer.headline, escape_markdown(&answer.sentences.join(" ")));
-    let _ = writeln!(text, "{}\n{expected}: {rows}, {runs} stress runs.\n", grid::markdown(&loaded.grid));
+    let results = if loaded.shared_table().is_some() {
+        grid::markdown(&loaded.grid)
+    } else {
+        questions::markdown(&report)
+    };
+    let _ = writeln!(text, "{results}\n{expected}: {rows}, {runs} stress runs.\n");
+    text.extend(report.notes().iter().map(|note| format!("{}\n\n", markdown_sentence(note))));
     if !bad.is_empty() {
         let _ = writeln!(text, "| row | what | repeat |\n| --- | --- | --- |");
         for row in bad.iter().take(ROWS) {
@@ -60,6 +66,8 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
             words.extend(
                 row.unexpected_in_search().map(|it| format!("{} (search)", short_name(&it.property))),
             );
+            words.extend(row.shortfalls.iter().map(|it| it.sentence.replace('`', "")));
+            seed = seed.or(row.shortfalls.first().map(|it| it.seed));
             let searched =
                 row.unexpected_in_search().next().map(|it| row.story(Harm::of_property(&it.property)));
             let repeat = seed
@@ -79,7 +87,7 @@ pub fn summary(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedR
         let comparison = loaded.since(baseline);
         let margins = margin_lines(&comparison);
         let changed = (comparison.changes.len() + margins.len()) as u64;
-        let worse = comparison.worse().count() + comparison.margins(MarginTrend::Smaller).count();
+        let worse = comparison.worse().count() + margins.iter().filter(|(word, _)| *word == WORSE).count();
         let _ = match comparison.compared {
             0 => writeln!(text, "**Against the baseline, {NOTHING_IN_COMMON}.**\n"),
             _ => writeln!(

@@ -175,6 +175,7 @@ fn loaded_with(scenarios: &[&str], variants: &[usize], is_searched: bool) -> Loa
     let rows = counted.finish(false);
     let grid = Grid::of(&head, &rows, harms);
     LoadedRun {
+        crowds: Vec::new(),
         answer: None,
         head,
         rows,

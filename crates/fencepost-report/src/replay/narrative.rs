@@ -102,10 +102,19 @@ impl Narrator<'_> {
         })
     }
 
+    /// Whether a lock that collects votes still has enough of them for this tenure, just after the event.
+    fn keeps_majority(&self, tenure: TenureId, index: usize) -> bool {
+        let promises = self.focus.timeline.promises_of(tenure);
+        let running = promises.filter(|it| it.from <= index && it.ended.is_none_or(|end| end > index));
+        let quorum = self.run.judgement.quorum;
+        quorum > 1 && BTreeSet::from_iter(running.map(|it| it.node)).len() >= quorum
+    }
+
     fn tenure(&mut self, event: &TenureEvent, index: usize) -> Option<Clause> {
         let when = self.run.history[index].at.in_seconds();
         match event {
             TenureEvent::PromiseEnded { .. } if self.ends_late_vote(event, index) => None,
+            TenureEvent::PromiseEnded { tenure, .. } if self.keeps_majority(*tenure, index) => None,
             TenureEvent::PromiseEnded { tenure, .. } => {
                 let is_first = self.ended_leases.insert(*tenure);
                 let owner = self.believer(*tenure, index)?;
@@ -119,8 +128,13 @@ impl Narrator<'_> {
             }
             // Skip the server's side of a release, because the owner's side is already described.
             TenureEvent::Gone { reason: EndReason::Released | EndReason::ReleasedElsewhere, .. } => None,
-            TenureEvent::Gone { tenure, reason: EndReason::Expired, .. }
-                if self.ended_leases.contains(tenure) =>
+            TenureEvent::Gone { tenure, reason: EndReason::Expired, node }
+                if self.ended_leases.contains(tenure)
+                    || self
+                        .focus
+                        .timeline
+                        .promises_of(*tenure)
+                        .any(|it| it.node == *node && it.ended.is_some_and(|end| end < index)) =>
             {
                 None
             }
@@ -256,12 +270,14 @@ impl Narrator<'_> {
         let theirs = |tenure: &TenureId| {
             self.believer(*tenure, index).is_some_and(|it| self.run.roster.process_of(it) == process)
         };
-        let during = self.run.history[index..].iter().take_while(|event| event.at <= end);
-        let passed = during.filter_map(|event| match &event.kind {
+        let during = self.run.history.iter().enumerate().skip(index).take_while(|(_, event)| event.at <= end);
+        let passed = during.filter_map(|(index, event)| match &event.kind {
             EventKind::Client(ClientEvent::DeadlineReached { tenure }) if theirs(tenure) => {
                 Some((event.at, "deadline"))
             }
-            EventKind::Tenure(TenureEvent::PromiseEnded { tenure, .. }) if theirs(tenure) => {
+            EventKind::Tenure(TenureEvent::PromiseEnded { tenure, .. })
+                if theirs(tenure) && !self.keeps_majority(*tenure, index) =>
+            {
                 Some((event.at, "lease"))
             }
             _ => None,

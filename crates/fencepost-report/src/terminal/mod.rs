@@ -8,6 +8,7 @@ mod summary;
 mod tests;
 mod unexpected;
 
+use crate::figures::{self, RowFigures};
 use crate::formatting::counted;
 use crate::paint::{HEAD, paint};
 use fencepost_sweep::{NotRepeated, PropertyResult, Row, RowStatus, RunEvent, Selection, Started};
@@ -97,13 +98,13 @@ impl SweepReport {
             }
             RunEvent::Finished(summary) => {
                 let mut text = self.end_of_scenario();
+                if self.verbosity != Verbosity::Quiet {
+                    text += &figures::terminal(&Vec::from_iter(self.rows.iter().map(RowFigures::of)));
+                }
                 text += &self.not_as_expected();
                 let is_unlisted = |row: &Row| row.opinions.contains(&PropertyResult::Broke);
-                if self.expects_nothing
-                    && self.verbosity != Verbosity::Quiet
-                    && self.rows.iter().any(is_unlisted)
-                {
-                    text += crate::stored::ASK_HINT;
+                if self.verbosity != Verbosity::Quiet && self.rows.iter().any(is_unlisted) {
+                    text += &crate::stored::unlisted_hint(self.expects_nothing);
                 }
                 text + &summary::summary(
                     summary,

@@ -70,6 +70,7 @@ fn outcome(row: &Row) -> String {
             let all = row.tally.runs.max(damage.runs);
             format!("{} in {} of {}{but}", damage.words, thousands(damage.runs), counted(all, "run"))
         }
+        None if row.tally.figures.has_no_job() => format!("no job finished in {runs}"),
         // Point out that no fault fired, because a clean result then proves little.
         None if row.tally.faults.iter().all(|fault| fault.fired == 0) => {
             format!("nothing broke in {runs} without faults")

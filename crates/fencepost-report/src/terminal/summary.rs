@@ -97,5 +97,7 @@ fn seed_to_replay(row: &Row) -> Option<u64> {
         .then_some(row.seeds.from);
     let crash = row.tally.first_crash.as_ref().map(|crash| crash.seed);
     let crash = crash.or_else(|| of(RowStatus::Crashed).min());
-    crash.or_else(|| of(RowStatus::Unexpected).min()).or_else(|| of(RowStatus::Unclear).min()).or(unseen)
+    let of_property =
+        crash.or_else(|| of(RowStatus::Unexpected).min()).or_else(|| of(RowStatus::Unclear).min());
+    of_property.or(row.shortfalls.first().map(|it| it.seed)).or(unseen)
 }

@@ -1,6 +1,7 @@
 use super::{ScenarioTexts, overview, result};
 use crate::testing::plain;
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, NO_LOST_UPDATE, PROGRESS};
+use fencepost_scenario::FigureFloors;
 use fencepost_sweep::{FaultTally, PropertyResult, PropertyTally, Row, RowStatus, RunCounts, Seeds};
 
 /// A result of 50 runs, in which each listed property broke the given number of times.
@@ -31,6 +32,8 @@ fn row(variant: &str, broken: &[(&'static str, u64)]) -> Row {
         opinions: broken.iter().map(|_| PropertyResult::Expected).collect(),
         sights: Vec::new(),
         unused: Vec::new(),
+        floors: FigureFloors::new(),
+        shortfalls: Vec::new(),
         tally,
     }
 }

@@ -1,12 +1,13 @@
 //! Describes every result that is not as the scenario expects.
 
+use crate::figures;
 use crate::formatting::counted;
 use crate::paint::{BAD, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
 use fencepost_model::property_name;
 use fencepost_sweep::{
-    ConditionResult, NotRepeated, PropertyResult, PropertyTally, Row, StandingKind, StandingTally,
+    ConditionResult, NotRepeated, PropertyResult, PropertyTally, Row, RowStatus, StandingKind, StandingTally,
 };
 
 /// Returns a paragraph for each unexpected result and each run that was not deterministic. Empty if there are
@@ -37,6 +38,14 @@ fn of_row(row: &Row) -> String {
     if !unseen.is_empty() {
         let (mark, words) = (paint(UNCLEAR, "UNCLEAR"), unseen.join(", "));
         text += &format!("\n{mark} {}/{}: this never happened: {words}\n", row.scenario, row.variant);
+    }
+    for shortfall in row.shortfalls.iter().filter(|it| it.status > RowStatus::Deferred) {
+        let (mark, help) = match shortfall.floor {
+            Some(_) => (paint(BAD, "UNEXPECTED"), figures::to_accept(&row.called)),
+            None => (paint(UNCLEAR, "UNCLEAR"), figures::TO_ALLOW_NO_JOB.to_owned()),
+        };
+        text += &format!("\n{mark} {}: {}\n", row.case(shortfall.seed), shortfall.sentence);
+        text += &wrapped("  ", "  ", &help, TEXT);
     }
     for unused in row.unused.iter().filter(|unused| unused.matters) {
         let mark = paint(UNCLEAR, "UNCLEAR");

@@ -50,14 +50,22 @@ pub fn is_job_file(text: &str) -> bool {
     let (document, _) = DeTable::parse_recoverable(text);
     let top = document.get_ref();
     let variants = top.get("variant").and_then(|it| it.get_ref().as_table());
-    let has_floor = variants.into_iter().flatten().any(|(_, it)| it.get_ref().get("floor").is_some());
-    let has_key_of = |one: &keys::TableSpec, other: &keys::TableSpec| {
-        top.keys().any(|key| one.key(key.get_ref()).is_some() && other.key(key.get_ref()).is_none())
+    let variants =
+        Vec::from_iter(variants.into_iter().flatten().filter_map(|(_, it)| it.get_ref().as_table()));
+    let floors = variants.iter().chain([&top]).filter_map(|it| it.get("floor")?.get_ref().as_table());
+    let floors = Vec::from_iter(floors);
+    let have_key_of = |tables: &[&DeTable<'_>], one: &keys::TableSpec, other: &keys::TableSpec| {
+        let mut names = tables.iter().flat_map(|table| table.keys()).map(|key| key.get_ref());
+        names.any(|name| one.key(name).is_some() && other.key(name).is_none())
     };
-    let lacks_title = top.contains_key("lock") && !top.contains_key("title");
-    has_floor
-        || has_key_of(&keys::ADVICE, &keys::TOP)
-        || lacks_title && !has_key_of(&keys::TOP, &keys::ADVICE)
+    let has_key_of_job = have_key_of(&[top], &keys::ADVICE, &keys::TOP)
+        || have_key_of(&floors, &keys::FLOOR, &keys::FIGURE_FLOOR);
+    let has_key_of_scenario = have_key_of(&[top], &keys::TOP, &keys::ADVICE)
+        || have_key_of(&variants, &keys::VARIANT, &keys::JOB_VARIANT)
+        || have_key_of(&floors, &keys::FIGURE_FLOOR, &keys::FLOOR)
+        || top.get("workload").is_some_and(|it| it.get_ref().is_table());
+    let lacks_title = (top.contains_key("lock") || !variants.is_empty()) && !top.contains_key("title");
+    has_key_of_job || !has_key_of_scenario && (lacks_title || !floors.is_empty())
 }
 
 /// Like [`parse_advice`](super::parse_advice), with the keys of a job.

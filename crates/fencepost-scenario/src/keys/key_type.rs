@@ -17,6 +17,8 @@ pub enum KeyType {
         min: u64,
         max: u64,
     },
+    /// A number from zero up, with or without a point.
+    Number,
     /// Parts per million, as a whole number or text such as `200ppm`.
     Ppm {
         min: i64,
@@ -40,7 +42,7 @@ pub enum KeyType {
     DistributionPoint,
     Word(WordKind),
     Words(WordKind),
-    /// Lists of properties, with the names of variants as keys.
+    /// A list of properties for all variants, or lists with the names of variants as keys.
     WordsByVariant,
     /// The name of a lock, or a table with a preset and its options.
     Lock,
@@ -116,7 +118,7 @@ impl WordKind {
             WordKind::Lock => "a lock",
             WordKind::Variant => "a variant",
             WordKind::Server => "a server, such as `node-1`",
-            WordKind::LockList => "a list of locks",
+            WordKind::LockList => "the path of a file, or a list of locks",
             WordKind::Workload | WordKind::JobWorkload => "a workload",
             WordKind::Mistake => {
                 "`read-before-lock`, `commit-after-release`, `writer-without-lock` or `never-releases`"
@@ -203,6 +205,7 @@ impl fmt::Display for KeyType {
             KeyType::Flag => f.write_str("`true` or `false`"),
             KeyType::OnlyTrue => f.write_str("`true`"),
             KeyType::Count { min, max } => write!(f, "{min} to {max}"),
+            KeyType::Number => f.write_str("a number"),
             KeyType::Ppm { min, max } => write!(f, "{min}ppm to {max}ppm"),
             KeyType::Rate => f.write_str("0% to 100%"),
             KeyType::Time { min, max } => write!(f, "{min} to {max}"),
@@ -211,7 +214,7 @@ impl fmt::Display for KeyType {
             KeyType::DistributionPoint => f.write_str("a time"),
             KeyType::Word(noun) => f.write_str(noun.singular()),
             KeyType::Words(noun) => f.write_str(noun.plural()),
-            KeyType::WordsByVariant => f.write_str("a table by variant"),
+            KeyType::WordsByVariant => f.write_str("properties, or a table of them by variant"),
             KeyType::Lock => f.write_str("a lock, or a table with a preset"),
             KeyType::Files => f.write_str("a path, or a list of paths"),
             KeyType::Least(HazardUnit::Time) => f.write_str("a time or `hold`"),
@@ -279,6 +282,7 @@ impl KeyType {
             KeyType::OnlyTrue => "true".to_owned(),
             KeyType::Count { .. } if is_value => default.to_owned(),
             KeyType::Count { min, .. } => (*min).max(3).to_string(),
+            KeyType::Number => "0.5".to_owned(),
             KeyType::Ppm { .. } => "\"200ppm\"".to_owned(),
             KeyType::Rate => "\"5%\"".to_owned(),
             KeyType::Time { .. } if is_value && default != "0s" => format!("\"{default}\""),

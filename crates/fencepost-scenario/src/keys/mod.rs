@@ -83,7 +83,7 @@ pub fn tables() -> Vec<TableSpec> {
     let first =
         [TOP, CLIENTS, NETWORK, LINK, DISK, MACHINE_DISK, CLOCK, WORKLOAD, BUDGET, SEARCH, VARIANT, FAULT];
     let of_faults = FAULT.keys.iter().filter_map(KeySpec::table).copied();
-    first.into_iter().chain(of_faults).chain([EXPECT, DISTRIBUTION]).collect()
+    first.into_iter().chain(of_faults).chain([EXPECT, FIGURE_FLOOR, DISTRIBUTION]).collect()
 }
 
 #[cfg(test)]

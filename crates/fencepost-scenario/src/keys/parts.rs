@@ -1,13 +1,16 @@
 //! Defines the tables of scenario files, except for those of faults.
 
 use super::KeyType::{
-    Count, DistributionPoint, Flag, Lock, Ppm, Rate, Settings, Table, TableByName, Tables, Text, Word, Words,
-    WordsByVariant,
+    Count, DistributionPoint, Flag, Lock, Number, Ppm, Rate, Settings, Table, TableByName, Tables, Text,
+    Word, Words, WordsByVariant,
 };
 use super::quantile::{P50, P75, P90, P95, P99, P999, P9999};
 use super::{
     ABSENT, ANY_TIME, FAULT, MAX_PPM, POSITIVE_TIME, RANDOM_TIME, REQUIRED, TableSpec, WordKind, key,
 };
+
+/// The largest value of `crowds-up-to`.
+pub const LARGEST_CROWD: u64 = 10_000;
 
 pub const TOP: TableSpec = TableSpec {
     name: "the top of the file",
@@ -34,7 +37,12 @@ pub const TOP: TableSpec = TableSpec {
         key("lock", Lock, ABSENT, "the lock of every variant that names none"),
         key("settings", Settings, ABSENT, "settings for the file's `lock`, or else for all its `locks`"),
         key("locks", Words(WordKind::Lock), ABSENT, "one variant for each, named after the lock"),
-        key("lock-list", Word(WordKind::LockList), ABSENT, "a list of locks that several scenarios share"),
+        key(
+            "lock-list",
+            Word(WordKind::LockList),
+            ABSENT,
+            "the file of designs that several scenarios share, or a built-in list of locks",
+        ),
         key("variant", TableByName(&VARIANT), ABSENT, "locks with their settings, defects and gate"),
         key("follows", Text, ABSENT, "`FILE/VARIANT`: run that variant of another file, as it is there now"),
         key(
@@ -58,6 +66,12 @@ pub const TOP: TableSpec = TableSpec {
         key("search", Table(&SEARCH), "defaults", "the search for margins"),
         key("fault", Tables(&FAULT), ABSENT, "what goes wrong"),
         key("expect", Table(&EXPECT), "every property holds", "the expected results"),
+        key(
+            "floor",
+            Table(&FIGURE_FLOOR),
+            ABSENT,
+            "the outages, waits and throughput that every variant must keep",
+        ),
     ],
 };
 
@@ -77,6 +91,12 @@ pub const CLIENTS: TableSpec = TableSpec {
             Count { min: 1, max: 1_000 },
             "1",
             "the number of owners in each; at most 1000000 in total",
+        ),
+        key(
+            "crowds-up-to",
+            Count { min: 1, max: LARGEST_CROWD },
+            ABSENT,
+            "also measure each variant without faults, with 1, 5, 10, 30 and so on up to this many clients",
         ),
     ],
 };
@@ -173,7 +193,12 @@ pub const WORKLOAD: TableSpec = TableSpec {
             "as many as fit",
             "how often an owner tries to get the lock",
         ),
-        key("patience", POSITIVE_TIME, "5s", "how long an acquire may wait"),
+        key(
+            "patience",
+            ANY_TIME,
+            "5s",
+            "how long an acquire may wait; `0s` is a try-lock, which makes one attempt",
+        ),
         key("resource-timeout", POSITIVE_TIME, "1s", "how long an owner waits for the resource"),
         key("obeys-deadline", Flag, "true", "whether an owner checks its deadline before it writes"),
         key("extend-every", POSITIVE_TIME, "never", "how often to extend the lease, if the lock can"),
@@ -246,6 +271,39 @@ pub const VARIANT: TableSpec = TableSpec {
             "the file's",
             "the file's faults in their order, with other times and sizes",
         ),
+        key("floor", Table(&FIGURE_FLOOR), "the file's", "keys of `[floor]` that differ here"),
+    ],
+};
+
+/// The keys of a variant that describe its lock, and not its runs.
+pub(crate) const DESIGN: TableSpec = TableSpec {
+    name: "a design",
+    about: "A lock with its settings and checks.",
+    keys: VARIANT.keys.split_at(6).0,
+};
+
+pub const FIGURE_FLOOR: TableSpec = TableSpec {
+    name: "[floor]",
+    about: "What makes the lock useful. A run that falls short of it fails the scenario.",
+    keys: &[
+        key(
+            "outage",
+            ANY_TIME,
+            ABSENT,
+            "the longest time in which a healthy client asks, and nobody gets the lock",
+        ),
+        key(
+            "wait",
+            ANY_TIME,
+            ABSENT,
+            "the longest time that a client spends in acquires until it gets the lock",
+        ),
+        key(
+            "jobs-per-second",
+            Number,
+            ABSENT,
+            "the fewest jobs that all clients together finish in a second, on average; 0 allows that none finishes",
+        ),
     ],
 };
 
@@ -256,8 +314,8 @@ pub const EXPECT: TableSpec = TableSpec {
         key(
             "always",
             Words(WordKind::Property),
-            "all of them",
-            "must hold in every run, except for variants that do not offer it",
+            "none",
+            "properties to check beyond the usual ones, which have to hold whether they are listed or not",
         ),
         key(
             "sometimes",

@@ -8,6 +8,7 @@ mod options;
 use crate::document::Document;
 use crate::draft::{FaultDraft, Timing};
 use crate::draw_fault::FaultDraws;
+use crate::usual_names::in_lower_case;
 use crate::{Scenario, Variant, Vocabulary};
 use fencepost_model::UnusedValue;
 use std::collections::BTreeSet;
@@ -30,18 +31,19 @@ pub(crate) fn of_lock(
     all
 }
 
-/// Fills in [`Variant::unused`] for each variant of a scenario.
-pub(crate) fn mark(scenario: &mut Scenario, file: Document<'_>, vocabulary: &Vocabulary) {
-    let is_listed = |name: &str| {
+/// Fills in [`Variant::unused`] for each variant of a scenario. `listed` names those from `lock-list` or `locks`.
+pub(crate) fn mark(scenario: &mut Scenario, file: Document<'_>, listed: &[String], vocabulary: &Vocabulary) {
+    let is_in_locks = |name: &str| {
         let locks = file.get(&["locks"]).and_then(|locks| locks.get_ref().as_array());
-        locks.is_some_and(|locks| locks.iter().any(|lock| lock.get_ref().as_str() == Some(name)))
+        locks.into_iter().flatten().filter_map(|it| it.get_ref().as_str()).any(|it| in_lower_case(it) == name)
     };
-    let is_named_after_lock = |name| !file.has(&["variant", name, "lock"]);
+    let is_defined = |name: &str| file.has(&["variant", name]) && listed.iter().all(|it| it != name);
+    let is_named_after_lock = |name| is_defined(name) && !file.has(&["variant", name, "lock"]);
     let is_for_list = !file.has(&["locks"]) && !file.keys(&["variant"]).any(is_named_after_lock);
-    let inherits = |name: &str| match file.has(&["variant", name]) {
+    let inherits = |name: &str| match is_defined(name) {
         true => !file.has(&["variant", name, "lock"]),
         false if file.has(&["lock"]) => !file.has(&["variant"]),
-        false => is_listed(name) || is_for_list,
+        false => is_in_locks(name) || is_for_list,
     };
     let takes = |variant: &Variant, key: &str| {
         inherits(&variant.name) && !file.has(&["variant", &variant.name, "settings", key])
@@ -51,7 +53,9 @@ pub(crate) fn mark(scenario: &mut Scenario, file: Document<'_>, vocabulary: &Voc
     let without_target = faults_without_target(scenario);
     let of_variant = |variant: &Variant| {
         let (name, inherits) = (variant.name.as_str(), inherits(&variant.name));
-        let own = |key: &str| file.line(&["variant", name, "settings", key]);
+        let own = |key: &str| {
+            ["variant", "lock-list"].iter().find_map(|it| file.line(&[it, name, "settings", key]))
+        };
         let line_of = |key: &str| own(key).or_else(|| file.line(&["settings", key]).filter(|_| inherits));
         let mut all = of_lock(variant, vocabulary, file.text, &line_of);
         for key in file.keys(&["settings"]).filter(|key| variant.settings.get(key).is_some()) {

@@ -153,6 +153,13 @@ impl ObservedEnv for SimEnv {
         }
     }
 
+    fn report_job(&self) {
+        self.report_if_alive(|state| match state.in_tail {
+            true => state.late_jobs += 1,
+            false => state.jobs += 1,
+        });
+    }
+
     fn may_begin(&self) -> bool {
         self.with(|state| !state.in_tail)
     }

@@ -82,6 +82,10 @@ pub(crate) struct WorldState {
     pub tail_began: Instant,
     /// The counts of delivered messages and completed syncs when the final fault-free period began.
     pub before_tail: Option<(u64, u64)>,
+    /// The jobs that have finished before the final fault-free period.
+    pub jobs: u64,
+    /// The jobs that have finished in that period.
+    pub late_jobs: u64,
 }
 
 impl WorldState {
@@ -128,6 +132,8 @@ impl WorldState {
             is_abandoned: false,
             tail_began: Instant::START + plan.length,
             before_tail: None,
+            jobs: 0,
+            late_jobs: 0,
             plan: plan.clone(),
             roster: roster.clone(),
         }

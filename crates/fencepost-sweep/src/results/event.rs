@@ -3,9 +3,12 @@
 //! Only [`RunEvent::Progress`] depends on the number of threads.
 
 use crate::results::expectation::PropertyExpectation;
-use crate::{ConditionResult, Exit, Partition, PropertyResult, PropertyTally, RowStatus, RunCounts, Seeds};
+use crate::results::figures::{Required, is_stall};
+use crate::{
+    ConditionResult, Exit, Partition, PropertyResult, PropertyTally, RowStatus, RunCounts, Seeds, Shortfall,
+};
 use fencepost_model::{CaseId, Span, UnusedValue};
-use fencepost_scenario::{Scenario, Variant};
+use fencepost_scenario::{FigureFloors, Scenario, Variant};
 use fencepost_sim::Runtime;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
@@ -81,6 +84,11 @@ pub struct Row {
     /// The values of the file that these runs did not use as given. One that matters makes the status unclear.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub unused: Vec<UnusedValue>,
+    #[serde(skip)]
+    pub floors: FigureFloors,
+    /// The floors that these runs break, or that none of them finished a job.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub shortfalls: Vec<Shortfall>,
     pub tally: RunCounts,
 }
 
@@ -142,6 +150,12 @@ impl Row {
             expect.sometimes.iter().map(|it| (it.clone(), tally.sight(it, complete))).collect();
         let parts = opinions.iter().map(|it| it.status()).chain(sights.iter().map(|(_, it)| it.status()));
         let parts = parts.chain(RowStatus::of_unused(&variant.unused));
+        let floors = scenario.floors.of(&variant.name);
+        let needs_job = scenario.needs_finished_job(&variant.name);
+        let is_stalled = tally.properties.iter().any(|it| it.broken > 0 && is_stall(it.property));
+        let required = Required { floors: &floors, needs_job, is_complete: complete };
+        let shortfalls = tally.figures.shortfalls(&required, tally.runs, is_stalled);
+        let parts = parts.chain(shortfalls.iter().map(|it| it.status));
         let mut unused = variant.unused.clone();
         if tally.runs > 0 {
             let is_used =
@@ -164,6 +178,8 @@ impl Row {
             opinions,
             sights,
             unused,
+            floors,
+            shortfalls,
             tally,
         }
     }

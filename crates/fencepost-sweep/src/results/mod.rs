@@ -2,7 +2,8 @@
 
 pub mod event;
 pub mod expectation;
-pub mod harm;
+pub(crate) mod figures;
+pub(crate) mod harm;
 pub mod interval;
 pub mod replayed;
 pub mod tally;

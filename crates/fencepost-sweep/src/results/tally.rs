@@ -1,8 +1,8 @@
 //! Counts runs. Tallies can be merged in any order with the same result: counts are added, and of
 //! two examples the one with the smaller seed is kept.
 
-use crate::FatalRun;
 use crate::run_monitor::fatal_violation;
+use crate::{FatalRun, FigureTally};
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::{
     Assumption, Fault, FaultParameter, Instant, Plan, PropertyReport, Roster, Span, Standing, UnclearReason,
@@ -31,6 +31,8 @@ pub struct RunCounts {
     pub events: u64,
     #[serde(skip)]
     pub syncs: u64,
+    #[serde(skip)]
+    pub figures: FigureTally,
     /// Contention metrics, such as waiting times. Empty unless measurements were requested.
     #[serde(skip)]
     pub contention: ContentionMetrics,
@@ -163,6 +165,7 @@ impl RunCounts {
         self.runs += 1;
         self.virtual_time += result.ended_at.since(Instant::START);
         self.longest_outage = self.longest_outage.max(result.judgement.longest_outage);
+        self.figures.add(sample.seed, Some(result.judgement.longest_outage), Some(result.judgement.work));
         self.messages += result.messages;
         self.events += result.events;
         self.syncs += result.syncs;
@@ -223,6 +226,7 @@ impl RunCounts {
         self.runs += other.runs;
         self.virtual_time += other.virtual_time;
         self.longest_outage = self.longest_outage.max(other.longest_outage);
+        self.figures.merge(other.figures);
         self.messages += other.messages;
         self.events += other.events;
         self.syncs += other.syncs;

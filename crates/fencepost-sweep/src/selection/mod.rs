@@ -7,7 +7,6 @@ pub mod named_locks;
 #[doc(hidden)]
 pub mod origin;
 pub(crate) mod scenario_index;
-pub mod usual_names;
 
 use crate::catalogue::{COMPARISON, PATTERNS};
 use crate::selection::scenario_index::{SCENARIO_FOLDER, is_in_folder, scenario_files_in};
@@ -127,7 +126,7 @@ impl Selection {
         if self.scenarios.is_empty() { Err(nothing_selected(request)) } else { Ok(self) }
     }
 
-    /// Replaces the expected violations of all scenarios: each may occur, and none has to. A violation inside the
+    /// Replaces the expected violations of all scenarios: each may occur, none has to, and no job has to finish. A violation inside the
     /// claims stays unexpected, and so does failing code.
     pub fn expect_nothing(&mut self, catalogue: &Catalogue) {
         for Scenario { variants, expect, .. } in self.scenarios.iter_mut().map(|chosen| &mut chosen.scenario)
@@ -139,6 +138,7 @@ impl Selection {
             };
             expect.may_break = variants.iter().map(allowed).collect();
             expect.broken.clear();
+            expect.allows_no_job = true;
         }
     }
 

@@ -1,8 +1,8 @@
 //! Finds the locks that a word on the command line names, for the commands that need no scenario.
 
-use super::usual_names::{nearest_model, other_names, own_name};
 use super::{RunRequest, Selection};
 use crate::{Catalogue, Refused, ScenarioIndex};
+use fencepost_scenario::usual_names::{nearest_model, other_names, own_name};
 use fencepost_scenario::{Scenario, Variant, parse};
 
 /// Finds a lock, a row of the grid, a preset or a real system by its name, or else the variants of scenarios.

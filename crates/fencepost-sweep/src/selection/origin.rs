@@ -1,24 +1,45 @@
-//! Ties a regression to the variant that it came from.
+//! Gives a scenario the locks that it takes from other files: a team's designs, or the variant that a regression follows.
 
 use super::scenario_index::SCENARIO_FOLDER;
+use crate::job_file::LoadedJob;
 use crate::{Catalogue, Refused, TextFile};
-use fencepost_scenario::{Follows, Scenario, Vocabulary, parse};
-use std::path::Path;
+use fencepost_scenario::{FileReference, Scenario, Vocabulary, parse};
+use std::path::{Path, PathBuf};
 
-/// Parses the text of the scenario file at `path`, with the variant that it follows.
+/// Parses the text of the scenario file at `path`, with its designs and the variant that it follows.
 pub fn parse_file(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Result<Scenario, Refused> {
-    let Some(follows) = Follows::find(text) else { return Ok(parse(id, path, text, vocabulary)?) };
+    let text = &with_designs(path, text, vocabulary)?;
+    let Some(follows) = FileReference::follows(text) else { return Ok(parse(id, path, text, vocabulary)?) };
     let error = |message| follows.error(path, message);
     let (file, name) =
-        follows.origin.rsplit_once('/').ok_or_else(|| error("no variant is named".to_owned()))?;
+        follows.target.rsplit_once('/').ok_or_else(|| error("no variant is named".to_owned()))?;
     let file = project_of(path).join(file).display().to_string();
     let other =
         TextFile::SCENARIO.read(&file).map_err(|why| error(format!("`{file}` cannot be read: {why}")))?;
-    let other = parse(id, &file, &other, vocabulary)?;
+    let other = parse(id, &file, &with_designs(&file, &other, vocabulary)?, vocabulary)?;
     let variant = other.variant(name).ok_or_else(|| error(format!("`{file}` has no variant `{name}`")))?;
-    let mut scenario = parse(id, path, &follows.replaced_by(variant), vocabulary)?;
-    scenario.follows = Some(follows.origin);
+    let mut scenario = parse(id, path, &follows.with_variant(variant), vocabulary)?;
+    scenario.follows = Some(follows.target);
     Ok(scenario)
+}
+
+/// The file of designs that the scenario at `path` names; `None` if it names none.
+pub fn designs_file(path: &Path, text: &str) -> Option<PathBuf> {
+    FileReference::lock_list(text).map(|list| path.with_file_name("").join(list.target))
+}
+
+/// The text of a scenario with its designs written out. They are the rows that `compare` has for their file.
+fn with_designs(path: &str, text: &str, vocabulary: &Vocabulary) -> Result<String, Refused> {
+    let Some((list, file)) = FileReference::lock_list(text).zip(designs_file(Path::new(path), text)) else {
+        return Ok(text.to_owned());
+    };
+    let unreadable = |why| list.error(path, format!("`{}` cannot be read: {why}", file.display()));
+    let job = LoadedJob::of_text(vocabulary, &file, &TextFile::ADVICE.read(&file).map_err(unreadable)?)?;
+    if let Some(place) = job.unchecked.first() {
+        return Err(list.error(path, place.sentence()).into());
+    }
+    let designs = Vec::from_iter(job.placed_locks().iter().map(|it| it.job.variant(it.index, vocabulary)));
+    Ok(list.with_designs(&designs, vocabulary))
 }
 
 /// The folder above the scenario folder in this path, or else the current one.
@@ -34,11 +55,14 @@ pub fn origin_of(catalogue: &Catalogue, scenario: &Scenario, variant: &str) -> O
         return origin.ends_with(&format!("/{variant}")).then(|| origin.clone());
     }
     let (here, file) = (Path::new(".").canonicalize().ok()?, Path::new(&scenario.path).canonicalize().ok()?);
+    let is_its_text = |text: &str| {
+        with_designs(&scenario.path, text, &catalogue.vocabulary()).is_ok_and(|text| text == scenario.text())
+    };
     let is_own = scenario.own_variants().iter().any(|it| it.name == variant)
         && !catalogue.is_shipped_scenario(scenario)
         && !scenario.repeats_one_run()
         && file.is_file()
-        && TextFile::SCENARIO.read(&file).is_ok_and(|text| text == scenario.text());
+        && TextFile::SCENARIO.read(&file).is_ok_and(|text| is_its_text(&text));
     let path = file.strip_prefix(here).ok()?.to_str()?;
     is_own.then(|| format!("{path}/{variant}"))
 }

@@ -1,11 +1,11 @@
 //! Finds scenario files, both on disk and built in.
 
-use super::origin::parse_file;
+use super::origin::{designs_file, parse_file};
 use crate::refused::cannot_read;
 use crate::{Catalogue, Refused, TextFile};
 use fencepost_scenario::{Scenario, Vocabulary};
 use std::borrow::Cow;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
@@ -151,13 +151,17 @@ fn built_in(path: &str, text: &'static str) -> ScenarioSource {
     }
 }
 
-/// Lists the scenario files under `root`, sorted by path.
+/// Lists the scenario files under `root`, sorted by path. A file that one of them names as its designs is no scenario.
 pub(crate) fn scenario_files_in(root: &Path) -> Result<Vec<ScenarioSource>, Refused> {
     let mut paths = Vec::new();
     let examples = EXAMPLES.iter().filter(|(name, sign)| root.join(name).join(sign).exists());
     let examples: Vec<PathBuf> = examples.map(|(name, _)| root.join(name)).collect();
     collect(root, &examples, &mut paths).map_err(|error| cannot_read(root, &error))?;
     paths.sort();
+    let designs_of =
+        |path: &PathBuf| designs_file(path, &TextFile::SCENARIO.read(path).ok()?)?.canonicalize().ok();
+    let designs = BTreeSet::from_iter(paths.iter().filter_map(designs_of));
+    paths.retain(|path| designs.is_empty() || !path.canonicalize().is_ok_and(|path| designs.contains(&path)));
     let source = |path: PathBuf| {
         let parent = path.parent().and_then(|parent| parent.strip_prefix(root).ok());
         ScenarioSource {

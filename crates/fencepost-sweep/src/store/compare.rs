@@ -8,7 +8,7 @@
 
 use super::count::{StoredProperty, StoredRow};
 use super::old_runs::{NEWER_PROPERTIES, current_id};
-use super::{MarginChange, MarginTrend, RowChanges, is_safety};
+use super::{FigureChange, MarginChange, MarginTrend, RowChanges, is_safety};
 use crate::{Harm, Partition, StandingKind};
 use fencepost_model::lock_name;
 use fencepost_model::partition::row_digest;
@@ -63,7 +63,7 @@ pub struct Comparison {
     pub edited: Vec<String>,
     /// The number of scenario variants that both sweeps ran with the same seed, or both searched.
     pub compared: u64,
-    /// The scenario variants whose settings, margins or outages have changed.
+    /// The scenario variants whose settings, margins or figures have changed.
     pub rows: Vec<RowChanges>,
 }
 
@@ -106,6 +106,10 @@ impl Comparison {
 
     pub fn worse(&self) -> impl Iterator<Item = &PropertyChange> {
         self.changes.iter().filter(|change| change.is_worse())
+    }
+
+    pub fn figures(&self) -> impl Iterator<Item = (&RowChanges, &FigureChange)> {
+        self.rows.iter().flat_map(|row| row.figures.iter().map(move |figure| (row, figure)))
     }
 
     #[doc(hidden)]

@@ -5,10 +5,13 @@ use super::files::{Finished, Head, RowHead, ScenarioHead, StoredFault, StoredRun
 use super::head::RowIndices;
 use super::searches::StoredSearch;
 use crate::results::expectation::{PropertyExpectation, VerdictCounts};
+use crate::results::figures::{Required, is_stall};
 use crate::results::tally::keep_smallest_seed;
-use crate::{ConditionResult, Crash, Harm, PropertyResult, RowStatus, StandingKind, Summary};
+use crate::{
+    ConditionResult, Crash, FigureTally, Harm, PropertyResult, RowStatus, Shortfall, StandingKind, Summary,
+};
 use fencepost_model::{Span, Standing};
-use fencepost_scenario::{ExpectationChange, NewExpectation};
+use fencepost_scenario::{ExpectationChange, Figure, FigureFloors, NewExpectation};
 use std::collections::BTreeSet;
 
 /// The results of one scenario and variant. Counts have the same meaning as in
@@ -21,6 +24,8 @@ pub struct StoredRow {
     pub status: RowStatus,
     pub properties: Vec<StoredProperty>,
     pub sights: Vec<(String, ConditionResult)>,
+    pub figures: FigureTally,
+    pub shortfalls: Vec<Shortfall>,
     pub seen: Vec<(String, u64)>,
     pub faults: Vec<StoredFault>,
     pub runs: u64,
@@ -172,6 +177,7 @@ impl StoredRow {
             self.lost = Some(self.lost.map_or(run.seed, |lost| lost.min(run.seed)));
         } else {
             self.runs += 1;
+            self.figures.add(run.seed, run.longest_outage, run.work);
         }
         self.virtual_time += run.virtual_time;
         self.messages += run.messages;
@@ -217,7 +223,12 @@ impl StoredRow {
         };
         let sight = |word: &String| (word.clone(), ConditionResult::of(seen(word), lacking(word), complete));
         self.sights = expect.sometimes.iter().map(sight).collect();
+        let is_stalled = self.properties.iter().any(|it| it.broken > 0 && is_stall(&it.property));
+        let required =
+            Required { floors: &expect.floors, needs_job: expect.needs_job, is_complete: complete };
+        self.shortfalls = self.figures.shortfalls(&required, self.runs, is_stalled);
         let parts = self.properties.iter().map(|property| property.opinion.status());
+        let parts = parts.chain(self.shortfalls.iter().map(|it| it.status));
         let parts = parts.chain(self.sights.iter().map(|(_, opinion)| opinion.status()));
         let parts = parts.chain(self.unexpected_in_search().map(|_| RowStatus::Unexpected));
         let parts = parts.chain(self.unclear_in_search().map(|_| RowStatus::Unclear));
@@ -257,6 +268,11 @@ impl StoredRow {
         self.search.as_ref()?.unclear.as_deref().filter(|_| matters)
     }
 
+    /// Whether all seeds that the scenario declares were run.
+    pub fn has_all_seeds(&self) -> bool {
+        !self.partial && self.missing == 0 && self.head.seeds.cover(self.of.seeds)
+    }
+
     /// Whether the scenario has faults, but none of them took effect.
     pub fn lacks_faults(&self) -> bool {
         !self.faults.is_empty() && self.faults.iter().all(|fault| fault.fired == 0)
@@ -283,6 +299,12 @@ impl StoredRow {
         self.judge(self.partial);
     }
 
+    /// Replaces this variant's floors, and recomputes its status.
+    pub fn accept_floors(&mut self, floors: FigureFloors) {
+        self.head.expect.floors = floors;
+        self.judge(self.partial);
+    }
+
     /// The case id for a seed (`scenario/variant@seed`), as `fencepost replay` accepts it.
     pub fn typed(&self, seed: u64) -> String {
         format!("{}/{}@{seed}", self.of.called, self.head.variant)
@@ -292,9 +314,11 @@ impl StoredRow {
         self.properties.iter().find(|property| property.property == name)
     }
 
-    /// The line of the scenario file that names a property or a `sometimes` condition; 1 if unknown.
+    /// The line of the scenario file that names a property, a `sometimes` condition or a floor; 1 if unknown.
     pub fn line_of(&self, word: &str) -> usize {
-        self.head.expect.lines.get(word).copied().unwrap_or(1)
+        let expect = &self.head.expect;
+        let floor = Figure::of(word).and_then(|figure| expect.floors.get(&figure));
+        expect.lines.get(word).copied().or(floor.map(|it| it.line)).unwrap_or(1)
     }
 }
 

@@ -9,6 +9,7 @@
 //!   cases/<scenario>.<variant>.<seed>/
 //!                a first violation, complete in itself: see [`CaseHead`]
 //!   search.json  with `--grid`: a [`StoredSearch`](super::StoredSearch) for each row
+//!   crowds.json  with `crowds-up-to`: a [`CrowdSeries`](crate::CrowdSeries) for each row
 //!   answer.json  from `compare`: the cures, what sets each margin, and the verdict on a job file
 //!   stories/<scenario>.<variant>/
 //!                the worst violation that the search found, in the form of a case
@@ -22,7 +23,8 @@
 
 use crate::{Exit, NotRepeated, Partition, RunRequest, Seeds, hex};
 use fencepost_check::measure::Measures;
-use fencepost_model::{Commit, Finding, Gate, Instant, Settings, Span, Standing, UnusedValue};
+use fencepost_model::{Commit, Finding, Gate, Instant, Settings, Span, Standing, UnusedValue, WorkFigures};
+use fencepost_scenario::FigureFloors;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -34,7 +36,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Up to format 7, no search has `two_holders`, no margin has `survived`, `approximate` or `beside`, and no answer has
 /// the facts about its locks or a kind of job.
 /// Up to format 8, no answer says that a lock is local.
-/// Up to format 9, no plan has format 6, and an approximate margin has a safe size.
+/// Up to format 9, no plan has format 6, no run counts its jobs, no row has floors, and an approximate margin has a
+/// safe size.
 pub const STORE_FORMAT: u32 = 10;
 
 /// The file `run.json`, which says what was run.
@@ -186,6 +189,11 @@ pub struct StoredExpect {
     /// The size down to which a margin may shrink since an earlier run; `None` if it may not shrink.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub accepted_margin: Option<Span>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub floors: FigureFloors,
+    /// Whether the result is unclear if no job finishes.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub needs_job: bool,
     /// Conditions that must occur in at least one run.
     pub sometimes: Vec<String>,
     /// The 1-based line of the scenario file that names each property or `sometimes` condition.
@@ -241,6 +249,9 @@ pub struct StoredRun {
     /// `None` if the run did not finish, or is older than format 4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub longest_outage: Option<Span>,
+    /// `None` if the run did not finish, or is older than format 10.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub work: Option<WorkFigures>,
     /// Measurements, if they were requested.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub measures: Option<Measures>,

@@ -32,6 +32,8 @@ impl StoredRow {
             status: row.status,
             properties: row_head.properties.iter().map(known).collect(),
             sights: row.sights.clone(),
+            figures: tally.figures.clone(),
+            shortfalls: row.shortfalls.clone(),
             seen: tally.seen.clone(),
             faults: tally.faults.iter().map(fault).collect(),
             runs: tally.runs,

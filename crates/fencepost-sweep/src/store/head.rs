@@ -168,6 +168,8 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
         allows_bug: expect.allows_bug_of(variant),
         required_in_search: Vec::new(),
         accepted_margin: expect.accepted_margin,
+        floors: chosen.scenario.floors.of(name),
+        needs_job: chosen.scenario.needs_finished_job(name),
         sometimes: expect.sometimes.clone(),
         lines: judged.iter().map(line).chain(expect.sometimes.iter().map(sight)).collect(),
     }

@@ -2,11 +2,12 @@
 //! if one machine had run the whole sweep, except for the start time.
 
 use super::count::{RowCounter, StoredRow};
+use super::crowds::write_crowds;
 use super::files::{CaseHead, Finished, Head, StoredRun, case_folder};
 use super::head::RowIndices;
 use super::parts::{command, complete_set};
 use super::read::{CASES, RUNS_FILE, StoredRuns, StoredSweep, entries};
-use super::searches::{STORIES, StoredSearch, write_searches};
+use super::searches::{SEARCH_FILE, STORIES, StoredSearch, write_searches};
 use super::write::{WRITING, begin, end};
 use crate::output_folder::cannot_write;
 use crate::refused::cannot_read;
@@ -69,6 +70,7 @@ fn join(parts: &[&StoredSweep], head: &Head, out: OutputFolder<'_>) -> Result<Fi
     let closed = written.and_then(|()| lines.into_inner().map_err(|error| error.into_error())?.sync_all());
     closed.map_err(|error| cannot_write(&path, &error))?;
     counted.add_searches(join_searches(parts, head, out)?);
+    join_crowds(parts, head, out)?;
     let rows = counted.finish(false);
     let firsts = first_violations(&rows);
     copy_cases(parts, &firsts, out)?;
@@ -94,6 +96,10 @@ fn join_searches(
 ) -> Result<Vec<StoredSearch>, Refused> {
     let (mut searches, rows) = (Vec::new(), head.row_indices());
     for part in parts {
+        if head.asked.grid && !part.dir.join(SEARCH_FILE).is_file() {
+            let message = format!("`{}` is damaged: it lacks `{SEARCH_FILE}`", part.dir.display());
+            return Err(Refused::bad(message, "copy it again, or delete it and run it again"));
+        }
         searches.extend(part.searches()?);
         for (folder, _) in part.stories()? {
             copy(&folder, out, &Path::new(STORIES).join(folder.file_name().unwrap_or_default()))?;
@@ -104,6 +110,15 @@ fn join_searches(
         write_searches(out, searches.clone())?;
     }
     Ok(searches)
+}
+
+fn join_crowds(parts: &[&StoredSweep], head: &Head, out: OutputFolder<'_>) -> Result<(), Refused> {
+    let (mut crowds, rows) = (Vec::new(), head.row_indices());
+    for part in parts {
+        crowds.extend(part.crowds()?);
+    }
+    crowds.sort_by_cached_key(|it| rows.get(&(it.scenario.clone(), it.variant.clone())));
+    write_crowds(out, crowds)
 }
 
 fn is_repeated(run: &StoredRun) -> bool {

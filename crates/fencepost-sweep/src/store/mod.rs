@@ -5,6 +5,7 @@
 mod case;
 mod compare;
 mod count;
+mod crowds;
 pub mod files;
 mod folder;
 mod from_row;
@@ -37,7 +38,9 @@ pub use prune::{KEEP, KeepReason, Pruning, pruning};
 #[doc(hidden)]
 pub use read::case_head;
 pub use read::{CountedSweep, RUN_FILE, RUNS_FILE, StoredRuns, StoredSweep};
-pub use row_changes::{MarginChange, MarginTrend, RowChanges, SettingChange, is_longer_outage};
+pub use row_changes::{
+    FigureChange, FigureTrend, MarginChange, MarginTrend, RowChanges, SettingChange, is_longer_outage,
+};
 pub use searches::{OtherFault, StoredMargin, StoredSearch};
 pub use text_renderer::TextRenderer;
 pub use write::{MeasurementScope, Store};

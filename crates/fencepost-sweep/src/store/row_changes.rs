@@ -1,8 +1,9 @@
-//! The changes of one scenario variant between two sweeps, beside its verdicts: settings, margins and outages.
+//! The changes of one scenario variant between two sweeps, beside its verdicts: settings, margins and figures.
 
 use super::{RowHead, StoredMargin, StoredRow};
-use crate::Harm;
+use crate::{FigureShift, Harm};
 use fencepost_model::Span;
+use fencepost_scenario::Figure;
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -14,8 +15,31 @@ pub struct RowChanges {
     pub settings: Vec<SettingChange>,
     /// The worst harm comes first.
     pub margins: Vec<MarginChange>,
-    /// The longest outage before and now; `None` unless it has grown.
-    pub outage: Option<[Span; 2]>,
+    pub figures: Vec<FigureChange>,
+}
+
+/// A figure that has moved by more than its noise, or whose floor asks less than before.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FigureChange {
+    pub figure: Figure,
+    pub trend: FigureTrend,
+    /// `None` if only the floor has changed.
+    pub shift: Option<FigureShift>,
+    /// The run of the newer sweep that shows the shift best.
+    pub case: Option<String>,
+    pub floor_before: Option<u64>,
+    pub floor_now: Option<u64>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FigureTrend {
+    /// It has a floor and got worse, which fails the comparison.
+    Worse,
+    /// It got worse, but no floor says that it matters.
+    WorseWithoutFloor,
+    /// The same change has moved or removed its floor.
+    Accepted,
+    Better,
 }
 
 /// A key of a file whose value has changed. A value is `None` if the key is absent.
@@ -57,17 +81,30 @@ impl RowChanges {
         let known = before.search.iter().flat_map(|search| &search.margins);
         let of_safety = known.filter(|margin| margin.harm() <= Harm::Exclusion);
         let margins = Vec::from_iter(of_safety.filter_map(|margin| margin_change(margin, before, now)));
-        let longest = |row: &StoredRow| row.search.as_ref()?.longest_outage;
-        let outage = longest(before).zip(longest(now)).filter(|(old, new)| is_longer_outage(*old, *new));
+        let figures = Vec::from_iter(Figure::all().filter_map(|figure| figure_change(figure, before, now)));
         let settings = setting_changes(&before.head, &now.head);
-        (!settings.is_empty() || !margins.is_empty() || outage.is_some()).then(|| RowChanges {
+        (!settings.is_empty() || !margins.is_empty() || !figures.is_empty()).then(|| RowChanges {
             scenario: now.head.scenario.clone(),
             variant: now.head.variant.clone(),
             settings,
             margins,
-            outage: outage.map(Into::into),
+            figures,
         })
     }
+}
+
+fn figure_change(figure: Figure, before: &StoredRow, now: &StoredRow) -> Option<FigureChange> {
+    let [floor_before, floor_now] = [before, now].map(|row| Some(row.head.expect.floors.get(&figure)?.limit));
+    let asks_less = floor_before.is_some_and(|old| floor_now.is_none_or(|new| figure.is_worse(new, old)));
+    let (trend, shift) = match now.figures.worse_than(&before.figures, figure) {
+        Some(shift) if floor_before != floor_now => (FigureTrend::Accepted, Some(shift)),
+        Some(shift) if floor_now.is_some() => (FigureTrend::Worse, Some(shift)),
+        Some(shift) => (FigureTrend::WorseWithoutFloor, Some(shift)),
+        None if asks_less => (FigureTrend::Accepted, None),
+        None => (FigureTrend::Better, Some(before.figures.worse_than(&now.figures, figure)?)),
+    };
+    let case = shift.map(|shift| now.typed(shift.seed));
+    Some(FigureChange { figure, trend, shift, case, floor_before, floor_now })
 }
 
 fn margin_change(old: &StoredMargin, before: &StoredRow, now: &StoredRow) -> Option<MarginChange> {

@@ -24,6 +24,7 @@ impl StoredRun {
             fault_size: fault_size(plan, &result.fault_outcomes),
             fired: crate::results::tally::fired_places(plan, result).collect(),
             longest_outage: Some(result.judgement.longest_outage),
+            work: Some(result.judgement.work),
             measures: result.measures.clone(),
             ..StoredRun::named(&plan.case)
         };

@@ -12,7 +12,7 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use std::io::ErrorKind;
 use std::path::PathBuf;
 
-const SEARCH_FILE: &str = "search.json";
+pub(super) const SEARCH_FILE: &str = "search.json";
 const ANSWER_FILE: &str = "answer.json";
 /// The subfolder with the search's stories. Each is a folder like those of cases.
 pub(super) const STORIES: &str = "stories";
@@ -213,7 +213,7 @@ impl StoredSweep {
         Ok(self.optional::<AnswerFile<T>>(ANSWER_FILE)?.map(|file| file.answer))
     }
 
-    fn optional<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Refused> {
+    pub(super) fn optional<T: DeserializeOwned>(&self, name: &str) -> Result<Option<T>, Refused> {
         let path = self.dir.join(name);
         match std::fs::read_to_string(&path) {
             Ok(text) => versioned(&path, &text).map(Some),

@@ -1,9 +1,10 @@
 //! The stored run that `--against` names. Whatever it lacks could get worse unnoticed, so it has to be whole.
 
-use crate::output::print_stderr;
 use fencepost_report::stored::missing_runs;
 use fencepost_sweep::Refused;
-use fencepost_sweep::store::{StoredRow, StoredSweep, find};
+use fencepost_sweep::store::{Head, StoredRow, StoredSweep, find};
+
+const WITH_THIS_RELEASE: &str = "run the baseline again with this release";
 
 pub(super) struct Baseline {
     /// The folder, as it is shown.
@@ -29,19 +30,36 @@ impl Baseline {
         }
     }
 
-    /// Fails unless the baseline has searched for margins, as a run with `--grid` does.
-    pub fn require_search(&self) -> Result<(), Refused> {
+    /// Fails unless the baseline has all that a run with this head compares: its seeds, its margins and its figures.
+    pub fn require_comparable(&self, head: &Head) -> Result<(), Refused> {
+        let refusal = |lack: &str, help: &str| Err(Refused::bad(format!("`{}` {lack}", self.name), help));
+        let own = &self.stored.head;
+        if let Some(part) = own.partition.filter(|part| head.partition != Some(*part)) {
+            return refusal(
+                &format!("is only part {part} of a run"),
+                "join its parts with `fencepost merge`",
+            );
+        }
         let mut searches = self.rows.iter().flat_map(|row| &row.search);
-        if searches.any(|it| it.margin.is_some() && it.margins.is_empty()) {
-            let name = &self.name;
-            print_stderr(&format!(
-                "note: `{name}` comes from an older search, so its margins are not compared\n"
-            ));
+        if head.asked.grid && !own.asked.grid && searches.clone().next().is_none() {
+            return refusal("has no margins to compare with", "run the baseline again with `--grid`");
         }
-        if self.stored.head.asked.grid || self.rows.iter().any(|row| row.search.is_some()) {
-            return Ok(());
+        if head.asked.grid && searches.any(|it| it.margin.is_some() && it.margins.is_empty()) {
+            return refusal(
+                "has the margins of an older search, which cannot be compared",
+                WITH_THIS_RELEASE,
+            );
         }
-        let message = format!("`{}` has no margins to compare with", self.name);
-        Err(Refused::bad(message, "run the baseline again with `--grid`"))
+        let lacks_search = |row: &&StoredRow| row.search.is_none() && row.lost.is_none();
+        let is_searched = head.asked.grid && own.asked.grid && own.partition.is_none();
+        if let Some(row) = self.rows.iter().find(lacks_search).filter(|_| is_searched) {
+            let lack = format!("lacks the search of {}/{}", row.head.scenario, row.head.variant);
+            return refusal(&lack, "run the baseline again, and let it end");
+        }
+        let has_floors = head.rows.iter().any(|row| !row.expect.floors.is_empty());
+        if has_floors && self.rows.iter().all(|row| row.figures.work.is_none()) {
+            return refusal("has no waits and jobs to compare with", WITH_THIS_RELEASE);
+        }
+        Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! Finds the job files of a repository.
 
-use fencepost_job::file::{is_job, keys, skimmed};
 use fencepost_sweep::Refused;
+use fencepost_sweep::job_file::{is_job, keys, skimmed};
 use fencepost_sweep::store::StoredSweep;
 use std::path::Path;
 

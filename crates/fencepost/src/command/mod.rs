@@ -19,6 +19,7 @@ pub(crate) mod monitoring;
 pub(crate) mod necessary;
 mod new;
 mod outcome;
+mod own_values;
 mod prune;
 pub(crate) mod replay;
 mod report;

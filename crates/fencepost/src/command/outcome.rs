@@ -6,14 +6,16 @@ use super::index;
 use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save, save_page};
 use fencepost_explore::grid::Grid;
-use fencepost_job::file::keys::line_of_setting;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::markdown;
 use fencepost_report::page::{DataSheets, LoadedRun, page};
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison, json};
-use fencepost_sweep::store::{Comparison, StoredRow};
-use fencepost_sweep::{Catalogue, NotRepeated, Partition, Refused, Row, RunEvent, Summary, TextFile};
+use fencepost_sweep::job_file::keys::line_of_setting;
+use fencepost_sweep::store::{Comparison, Head, StoredRow};
+use fencepost_sweep::{
+    Catalogue, CrowdSeries, NotRepeated, Partition, Refused, Row, RunEvent, Summary, TextFile,
+};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -42,9 +44,9 @@ impl RequestedReports {
         Ok(RequestedReports { junit: junit.map(Path::to_owned), github, against })
     }
 
-    /// Fails if there is an earlier run, and it has no margins.
-    pub fn require_search(&self) -> Result<(), Refused> {
-        self.against.iter().try_for_each(Baseline::require_search)
+    /// Fails if there is an earlier run, and it lacks something that a run with this head compares.
+    pub fn require_comparable(&self, head: &Head) -> Result<(), Refused> {
+        self.against.iter().try_for_each(|baseline| baseline.require_comparable(head))
     }
 
     /// Reads the earlier run for a page; `None` if there is none.
@@ -66,6 +68,9 @@ impl RequestedReports {
         let mut text = comparison(compared, &baseline.name);
         if let Some(missing) = missing_runs(verdict.rows) {
             text += &format!("Note     in this run, {missing}; they are not compared\n");
+        }
+        if baseline.stored.head.asked.grid && verdict.rows.iter().all(|row| row.search.is_none()) {
+            text += "Note     the margins are not compared, because this run has no `--grid`\n";
         }
         text
     }
@@ -141,6 +146,7 @@ pub(super) struct SweepResults {
     pub rows: Vec<Row>,
     pub not_repeated: Vec<NotRepeated>,
     pub summary: Summary,
+    pub crowds: Vec<CrowdSeries>,
 }
 
 impl SweepResults {

@@ -5,7 +5,7 @@ use super::HOLDERS;
 use crate::consul::settings::EndOfSession;
 use crate::consul::{ConsulLock, ConsulProof, ConsulSettings};
 use crate::shared::contender_queue::prefix_of;
-use crate::shared::polling::repeat_attempts;
+use crate::shared::polling::{TimedAcquire, repeat_attempts};
 use crate::shared::recipe::permits;
 use crate::shared::session::SessionId;
 use crate::stores::Purpose;
@@ -41,8 +41,8 @@ impl Semaphore {
     }
 
     /// Tries once to acquire a permit. `None` means that the caller should retry.
-    async fn try_acquire(&self, ask: &AcquireRequest) -> Option<Acquired<Proof>> {
-        let (log, name, until) = (&self.mutex.log, prefix_of(&ask.name), ask.wait_until);
+    async fn try_acquire(&self, ask: &TimedAcquire) -> Option<Acquired<Proof>> {
+        let (log, name, until) = (&self.mutex.log, prefix_of(&ask.name), ask.answer_by);
         let session = self.mutex.session(ask).await.done()?;
         let clean_up = session.close_on_drop();
         let own: Arc<str> = format!("{name}{:x}", session.id).into();
@@ -55,7 +55,7 @@ impl Semaphore {
             folder.list.retain(|holder| folder.sessions.contains(holder));
             if folder.list.len() >= self.permits {
                 let change = KeyChange { key: name.clone(), after: folder.modified };
-                log.watch(Purpose::Acquire, change, until).await.done()?;
+                log.watch(Purpose::Acquire, change, ask.wait_until).await.done()?;
                 continue;
             }
             folder.list.push(session.id);
@@ -107,6 +107,7 @@ impl Lock for Semaphore {
     type Proof = Proof;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Proof> {
+        let ask = TimedAcquire::begin(&self.mutex.env, ask, self.mutex.settings.call_timeout);
         let attempt = async || self.try_acquire(&ask).await.ok_or(Refusal::TimedOut);
         repeat_attempts(&self.mutex.env, || self.mutex.settings.retry, ask.wait_until, attempt).await
     }

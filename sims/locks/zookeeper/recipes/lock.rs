@@ -3,6 +3,7 @@
 
 use super::ReadWriteDefect;
 use super::node_name::{DOWNGRADED, READER};
+use crate::shared::polling::TimedAcquire;
 use crate::stores::Purpose;
 use crate::stores::log::SimMembers;
 use crate::stores::zookeeper::{Znode, ZooKeeperQuery, ZooKeeperView};
@@ -36,7 +37,7 @@ impl SharedLock {
 
     /// Queues for a permit or lock, and waits for it. `None` on time-out or session loss, in which case the
     /// znode is deleted.
-    async fn take(&self, ask: &AcquireRequest) -> Option<Grant<Proof>> {
+    async fn take(&self, ask: &TimedAcquire) -> Option<Grant<Proof>> {
         let client = &self.mutex.client;
         let reads = self.permits.is_none() && ask.mode == Mode::Shared;
         let held = ask.held.as_ref().and_then(|proof| proof.downcast_ref::<Proof>());
@@ -44,11 +45,11 @@ impl SharedLock {
             held.filter(|held| reads && held.node.path.parent == ask.name && held.node.id & READER == 0);
         let session = match writer {
             Some(writer) => writer.session.id,
-            None => client.session(ask.wait_until).await.done()?.id,
+            None => client.session(ask.answer_by).await.done()?.id,
         };
         let mut inner_mutex = Contender::new(client, format!("{}:locks", ask.name).into());
         if self.permits.is_some() {
-            let queued = inner_mutex.queue_up(ask.wait_until).await.done()?;
+            let queued = inner_mutex.queue_up(ask.answer_by).await.done()?;
             self.mutex.wait_for_turn(ask, &queued.session, &queued.node).await.ok()?;
         }
         let mut contender = Contender::new(client, ask.name.clone());
@@ -59,7 +60,7 @@ impl SharedLock {
         };
         contender.id = (contender.id & !(READER | DOWNGRADED)) | kind;
         contender.required_session = Some(session);
-        let queued = contender.queue_up(ask.wait_until).await.done()?;
+        let queued = contender.queue_up(ask.answer_by).await.done()?;
         self.wait_for_room(ask, &queued, writer.is_some()).await?;
         if queued.session.has_ended() {
             return None;
@@ -70,7 +71,7 @@ impl SharedLock {
 
     async fn wait_for_room(
         &self,
-        ask: &AcquireRequest,
+        ask: &TimedAcquire,
         own: &Queued<SimEnv, SimMembers>,
         downgrades: bool,
     ) -> Option<()> {
@@ -79,7 +80,7 @@ impl SharedLock {
             let sent_at = client.env.mono();
             let list = ZooKeeperQuery::Children { session: own.session.id, parent: ask.name.clone() };
             let ZooKeeperView::Children(nodes) =
-                client.log.query(Purpose::Acquire, list, ask.wait_until).await.done()?
+                client.log.query(Purpose::Acquire, list, ask.answer_by).await.done()?
             else {
                 return None;
             };
@@ -122,6 +123,7 @@ impl Lock for SharedLock {
     type Proof = Proof;
 
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Proof> {
+        let ask = TimedAcquire::begin(&self.mutex.client.env, ask, self.mutex.client.settings.call_timeout);
         match self.take(&ask).await {
             Some(grant) => Acquired::Granted(grant),
             None if self.mutex.client.env.mono() >= ask.wait_until => Acquired::Refused(Refusal::TimedOut),

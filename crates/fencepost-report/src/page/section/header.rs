@@ -1,11 +1,10 @@
 //! The top of the report: the answer, the grid, and one failure.
 
 use super::{grid, stories};
-use crate::grid::safety::Answer;
 use crate::grid::words::some_of;
-use crate::page::ReportContext;
 use crate::page::format::{counted, list, sentence, thousands, yes_or_no};
 use crate::page::short_answer::ShortAnswer;
+use crate::page::{ReportContext, questions};
 use fencepost_sweep::Exit;
 use maud::{Markup, html};
 
@@ -29,10 +28,11 @@ fn selection_name(report: &ReportContext<'_>) -> String {
 
 /// Renders everything above the first section.
 pub fn header(report: &ReportContext<'_>) -> Markup {
-    let (runs, answer) = (thousands(report.loaded.runs()), Answer::of(&report.tables));
+    let (runs, answer) = (thousands(report.loaded.runs()), report.answer());
     let short = short_answer(report);
-    let full_grid =
-        html! { p.verdict { (sentence(&answer.sentences.join(" "))) } (grid::grid(report, short.is_none())) };
+    let verdict = html! { p.verdict { (sentence(&answer.sentences.join(" "))) } };
+    let has_shared_designs = report.loaded.shared_table().is_some();
+    let full_grid = html! { @if has_shared_designs { (verdict) } (grid::grid(report, short.is_none())) };
     html! {
         header {
             p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " random runs" }
@@ -43,7 +43,9 @@ pub fn header(report: &ReportContext<'_>) -> Markup {
             @if let Some(short) = &short { (short.opening()) }
             (warnings(report))
             @if let Some(short) = &short { (short.html()) }
-            @if report.loaded.answer.is_some() {
+            @if !has_shared_designs { (verdict) (questions::html(report).unwrap_or_default()) }
+            @for note in report.notes() { p.note { (sentence(&note)) } }
+            @if report.loaded.answer.is_some() || !has_shared_designs {
                 details.section { summary { h2 { (EVERY_HARM) } } div { (full_grid) } }
             } @else {
                 @if short.is_some() { h2 { (EVERY_HARM) } }
@@ -59,12 +61,11 @@ pub fn header(report: &ReportContext<'_>) -> Markup {
     }
 }
 
-/// `None` unless the run has one table, a fault, and a search.
+/// `None` unless the run has shared designs, a fault, and a search.
 fn short_answer<'a>(report: &ReportContext<'a>) -> Option<ShortAnswer<'a>> {
-    let [table] = report.tables[..] else { return None };
+    let table = report.loaded.shared_table()?;
     let has_fault = table.columns.iter().any(|column| !column.faults.is_empty());
-    let is_main = report.loaded.grid.main_table().is_some_and(|main| std::ptr::eq(main, table));
-    ShortAnswer::of(report).filter(|_| report.loaded.head.asked.grid && has_fault && is_main)
+    ShortAnswer::of(report).filter(|_| report.loaded.head.asked.grid && has_fault)
 }
 
 /// Warns about unexpected results and missing runs. Empty if there are none.

@@ -5,7 +5,9 @@ mod against;
 mod chart;
 mod comparison;
 mod coverage;
+mod crowds;
 mod detection;
+mod floors;
 mod glossary;
 mod grid;
 mod header;
@@ -13,7 +15,6 @@ mod latency;
 mod margins;
 mod matrix;
 mod overlaps;
-mod patterns;
 mod recovery;
 mod repeat;
 mod stories;
@@ -37,14 +38,17 @@ pub struct Section {
 }
 
 /// The sections that are open from the start. They come first.
-pub const OPEN: usize = 3;
+pub const OPEN: usize = 6;
 
 /// The anchors of the sections that take costs from the random runs.
 pub const OF_COSTS: [&str; 4] = ["latency", "throughput", "deaths", "comparison"];
 
 pub const SECTIONS: &[Section] = &[
+    Section { anchor: "questions", title: "Scenarios with locks of their own", render: other_questions },
+    Section { anchor: "floors", title: crate::figures::TITLE, render: floors::render },
     Section { anchor: "latency", title: "Latency", render: latency::render },
     Section { anchor: "throughput", title: "Throughput", render: throughput::render },
+    Section { anchor: "crowds", title: "With more clients", render: crowds::render },
     Section { anchor: "deaths", title: "Recovery after a crash", render: recovery::render },
     Section { anchor: "edge", title: "Every margin, and its run", render: margins::render },
     Section { anchor: "advice", title: "The reasons for each choice", render: advice::render },
@@ -52,7 +56,6 @@ pub const SECTIONS: &[Section] = &[
     Section { anchor: "against", title: "Changes since the earlier run", render: against::render },
     Section { anchor: "breaks", title: "The story of each failure", render: stories::render },
     Section { anchor: "matrix", title: "Every property, lock by lock", render: matrix::render },
-    Section { anchor: "patterns", title: "Patterns and workloads", render: patterns::render },
     Section { anchor: "comparison", title: "Costs without faults", render: comparison::render },
     Section { anchor: "overlaps", title: "How long two clients held it at once", render: overlaps::render },
     Section { anchor: "unclear", title: "Open questions", render: unclear::render },
@@ -61,3 +64,8 @@ pub const SECTIONS: &[Section] = &[
     Section { anchor: "repeat", title: "Run it again", render: repeat::render },
     Section { anchor: "glossary", title: "What the words mean", render: glossary::render },
 ];
+
+/// If no designs are shared, the top of the page has all scenarios.
+fn other_questions(report: &ReportContext<'_>) -> Option<Markup> {
+    report.loaded.shared_table().and_then(|_| super::questions::html(report))
+}

@@ -22,7 +22,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let fastest = contest.contestants.iter().filter_map(|one| rate(&runs(one, first))).fold(0.0, f64::max);
     Some(html! {
         p {
-            "Grants per second to all clients together, in the scenario " code { (first) } ". The rate also depends on how "
+            "Grants per second to all clients together, in the scenario " code { (first) } ", after the first election. The rate also depends on how "
             "long its clients work and rest. The idle time is the lock's own: somebody waited, and nobody held it."
         }
         div.scroll { table.stack {
@@ -51,10 +51,10 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 
 const NOT_MEASURED: &str = "not measured";
 
-/// Grants per second of simulated time; `None` without runs.
+/// Grants per second of simulated time since the first election; `None` without runs.
 fn rate(runs: &[&RunMeasurements]) -> Option<f64> {
     let grants: usize = runs.iter().map(|run| run.waits.len()).sum();
-    let micros: u64 = runs.iter().map(|run| run.measures.until_us).sum();
+    let micros: u64 = runs.iter().map(|run| run.measures.until_us - run.measures.ready_us).sum();
     (micros > 0).then(|| grants as f64 * 1e6 / micros as f64)
 }
 

@@ -2,9 +2,9 @@
 
 use crate::formatting::distinct;
 use crate::page::ReportContext;
-use crate::page::format::list;
+use crate::page::format::{list, sentence};
 use fencepost_sweep::store::StoredRow;
-use fencepost_sweep::{ConditionResult, PropertyResult};
+use fencepost_sweep::{ConditionResult, PropertyResult, RowStatus};
 use maud::{Markup, html};
 use std::collections::BTreeMap;
 
@@ -55,6 +55,8 @@ fn unclear_of(row: &StoredRow) -> Vec<Markup> {
         };
         lines.push(html! { strong { (name) } ": " (text) " " code { (sight) } });
     }
+    let open = row.shortfalls.iter().filter(|it| it.status < RowStatus::Unexpected);
+    lines.extend(open.map(|it| html! { strong { (name) } ": " (sentence(&it.sentence)) }));
     lines.extend(row.head.unused.iter().map(|unused| html! { strong { (name) } ": " (unused) }));
     lines.extend(row.unclear_in_search().map(|why| html! { strong { (name) } ": " (why) }));
     lines

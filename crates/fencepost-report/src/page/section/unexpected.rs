@@ -1,7 +1,7 @@
 //! Report section: everything that is not as expected.
 
 use crate::page::ReportContext;
-use crate::page::format::{counted, sentence};
+use crate::page::format::{capitalised, counted, sentence};
 use fencepost_explore::grid::Harm;
 use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
 use fencepost_sweep::{PropertyResult, RowStatus};
@@ -54,6 +54,10 @@ fn finding(row: &StoredRow) -> Markup {
                     @if row.breaks_promise(found) { ", although everything that the lock assumes was true." }
                     @else { ", which the scenario does not expect." } }
                 pre { "fencepost replay " (quoted(&row.story(Harm::of_property(&found.property)))) }
+            }
+            @for shortfall in row.shortfalls.iter().filter(|it| it.status == RowStatus::Unexpected) {
+                p { strong.bad { (capitalised(&shortfall.sentence)) "." } }
+                pre { "fencepost replay " (quoted(&row.typed(shortfall.seed))) }
             }
             (crashed(row))
         }

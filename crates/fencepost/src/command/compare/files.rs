@@ -2,9 +2,9 @@
 
 use crate::output::print_stderr;
 use crate::output_file::save;
-use fencepost_job::file::{FILE, read_text};
 use fencepost_job::{JobAnswer, MistakeResult, OperationEffect, Request, ServerLoss};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
+use fencepost_sweep::job_file::{FILE, read_text};
 use fencepost_sweep::store::StoredRow;
 use fencepost_sweep::{
     Catalogue, OutputFolder, Refused, SCENARIO_FOLDER, SelectedScenario, Selection, TextFile,

@@ -2,10 +2,10 @@
 
 use clap::Args;
 use fencepost_job::JobAnswer;
-use fencepost_job::file::{LoadedJob, read_text};
-use fencepost_job::guard::writing::Accept;
 use fencepost_job::guard::{Baseline, Guard};
 use fencepost_report::floor_failure;
+use fencepost_scenario::Accept;
+use fencepost_sweep::job_file::{LoadedJob, read_text};
 use fencepost_sweep::{Catalogue, Refused};
 use std::path::Path;
 
@@ -30,7 +30,7 @@ impl GuardArgs {
     pub fn open(&self, catalogue: &Catalogue, path: &Path) -> Result<Guard, Refused> {
         let text = read_text(path)?;
         Ok(Guard {
-            job: LoadedJob::of_text(catalogue, path, &text)?,
+            job: LoadedJob::of_text(&catalogue.vocabulary(), path, &text)?,
             text,
             baseline: self.against.as_deref().map(baseline).transpose()?,
             accept: self.accept_weaker.then_some(Accept::Weaker).or(self.accept.then_some(Accept::Stronger)),

@@ -13,13 +13,13 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use fencepost_explore::grid::{GridSearchOptions, search_rows};
-use fencepost_job::file::FILE;
 use fencepost_job::{Request, Workbench, answer};
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::{
     DataSheets, LoadedRun, after_table, answer_line, job_summary, short_answer, story_command,
 };
 use fencepost_report::{grid, stored};
+use fencepost_sweep::job_file::FILE;
 use fencepost_sweep::store::{Head, MeasurementScope, StoredRequest, StoredSweep};
 use fencepost_sweep::{
     Catalogue, Exit, Refused, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Seeds, Selection, SweepOptions,

@@ -5,9 +5,9 @@ mod files;
 mod guard;
 mod job;
 mod live;
-mod own_values;
 
 use super::outcome::file_in_repository;
+use super::own_values::OwnValue;
 use super::run::args::RunFormat;
 use super::shared_args::{ExecutionArgs, JobArgs, time_of_job};
 use super::{Outcome, index};
@@ -16,15 +16,14 @@ use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
 use differences::show_differences;
-use fencepost_job::file::is_job;
 use fencepost_job::{Request, Wanted, named_variants};
 use fencepost_model::Span;
 use fencepost_report::ci::refusal_annotations;
 use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_scenario::{Job, MOST_EFFORT};
+use fencepost_sweep::job_file::{LoadedJob, is_job};
 use fencepost_sweep::{Catalogue, Refused, Seeds};
 use guard::GuardArgs;
-use own_values::OwnValue;
 use std::path::{Path, PathBuf};
 
 /// The locks to compare if none is named.
@@ -175,8 +174,11 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     {
         return Ok(show_differences(catalogue, args, supervision)?);
     }
-    let mut request = match names.iter().map(Path::new).find(|name| is_job(name)) {
-        Some(file) if names.len() == 1 && !has_numbers => {
+    let is_alone = names.len() == 1 && !has_numbers;
+    // A file of designs without floors is a scenario too, and can then stand beside other locks and numbers.
+    let has_only_designs = |file: &Path| is_alone && LoadedJob::read(&catalogue.vocabulary(), file).is_ok();
+    let mut request = match names.iter().map(Path::new).find(|name| is_job(name) || has_only_designs(name)) {
+        Some(file) if is_alone => {
             let request =
                 args.guard.open(catalogue, file).and_then(|guard| Request::of_file(catalogue, guard));
             request.inspect_err(|refused| args.annotate(refused, file))?

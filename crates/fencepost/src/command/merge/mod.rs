@@ -13,8 +13,8 @@ use clap::{Args, ValueEnum};
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::terminal;
 use fencepost_report::page::LoadedRun;
-use fencepost_report::stored;
-use fencepost_sweep::store::{merge as merge_parts, open_parts};
+use fencepost_report::{crowds, stored};
+use fencepost_sweep::store::{Head, merge as merge_parts, open_parts};
 use fencepost_sweep::{Exit, Refused, Summary};
 use std::path::PathBuf;
 
@@ -33,7 +33,7 @@ pub(crate) struct MergeArgs {
     /// Also write the results as JUnit
     #[arg(long, value_name = "FILE")]
     pub junit: Option<PathBuf>,
-    /// Compare with a stored run, and exit with 1 if a safety property got worse
+    /// Compare with a stored run, and exit with 1 if a safety property, a margin or a figure with a floor got worse
     #[arg(long, value_name = "RUN")]
     pub against: Option<String>,
 }
@@ -66,8 +66,8 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
         return verify_parts::merge(files, &folders, args).inspect(|_| remove_downloads());
     }
     let parts = open_parts(&folders)?;
-    if parts.iter().any(|part| part.head.asked.grid) {
-        reports.require_search()?;
+    if let Some(part) = parts.first() {
+        reports.require_comparable(&Head { partition: None, ..part.head.clone() })?;
     }
     let run = merge_parts(&parts, &args.out, &CommandStart::now().token())?;
     remove_downloads();
@@ -79,6 +79,7 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     let grid = run.head.asked.grid.then(|| LoadedRun::of(&run)).transpose()?.map(|loaded| loaded.grid);
     grid.iter().for_each(|grid| print(&format!("{}\n", terminal(grid, terminal_width()))));
     print(&stored::merged(rows, not_repeated, &summary, parts.len() as u64));
+    print(&crowds::terminal(&run.crowds()?));
     let verdict = RunVerdict::of(rows, not_repeated, &summary, reports.compare(rows, None));
     print(&reports.comparison_text(&verdict));
     reports.write(&verdict, &run.head.asked.command(), grid.as_ref())?;

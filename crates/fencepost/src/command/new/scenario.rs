@@ -26,7 +26,7 @@ fn path(name: &str, out: Option<&Path>) -> Result<PathBuf, Refused> {
     Ok(out.map_or(Path::new(SCENARIO_FOLDER).join(format!("{name}.toml")), Path::to_owned))
 }
 
-pub(super) fn text(path: &Path) -> String {
+fn text(path: &Path) -> String {
     format!("{}\n{TEMPLATE}", schema_line(path))
 }
 

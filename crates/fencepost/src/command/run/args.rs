@@ -45,13 +45,13 @@ pub(crate) struct RunArgs {
     pub junit: Option<PathBuf>,
     #[command(flatten)]
     pub monitoring: crate::command::monitoring::MonitoringArgs,
-    /// Also run the scenario with 1 to 10,000 clients and no faults, and write a page about it
+    /// Also run the scenario with 1 to 10,000 clients and no faults, and write the page to this file
     #[arg(long, value_name = "FILE")]
     pub contention: Option<PathBuf>,
     /// Profile in `.config/fencepost.toml` for options not given here [default: default]
     #[arg(long, value_name = "NAME")]
     pub profile: Option<String>,
-    /// Compare with a stored run, and exit with 1 if a safety property got worse
+    /// Compare with a stored run, and exit with 1 if a safety property, a margin or a figure with a floor got worse
     #[arg(long, value_name = "RUN")]
     pub against: Option<String>,
     /// Update the expectations in scenario files, but do not add violations of safety
@@ -114,7 +114,7 @@ impl RunArgs {
 
     /// Whether an output is read from the stored run, which therefore has to exist and to have measurements.
     pub fn reads_store(&self) -> bool {
-        self.grid || self.html.is_some()
+        self.grid || self.html.is_some() || self.contention.is_some()
     }
 }
 

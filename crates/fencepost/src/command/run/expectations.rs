@@ -6,32 +6,41 @@
 
 use crate::output::print_stderr;
 use crate::output_file::save;
-use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
+use fencepost_scenario::{ExpectationChange, NewExpectation, Scenario};
 use fencepost_sweep::selection::origin::parse_file;
-use fencepost_sweep::store::{StoredProperty, StoredRow, is_safety};
+use fencepost_sweep::store::{ScenarioHead, StoredProperty, StoredRow, is_safety};
 use fencepost_sweep::{Catalogue, PropertyResult, Refused, TextFile};
 use std::path::Path;
 
-/// Writes new expectations into the scenario files and updates `rows` to match. Prints a note for each result
+/// Writes new expectations into a scenario's file and updates its `rows` to match. Prints a note for each result
 /// that cannot be accepted.
-pub(super) fn accept_all(catalogue: &Catalogue, rows: &mut [StoredRow], weaker: bool) -> Result<(), Refused> {
-    for rows in rows.chunk_by_mut(|one, next| one.head.scenario == next.head.scenario) {
-        let changes: Vec<ExpectationChange> = rows.iter().flat_map(|row| changes(row, weaker)).collect();
-        if changes.is_empty() {
-            continue;
-        }
-        let path = rows[0].of.path.clone();
-        write(catalogue, &rows[0], &changes)?;
-        for change in &changes {
-            let word = match change.expected {
-                NewExpectation::Broken => "breaks",
-                NewExpectation::MayBreak => "may break",
-                NewExpectation::Held => "holds",
-            };
-            print_stderr(&format!("Accepted {path}: {} {word} {}\n", change.variant, change.property));
-        }
-        rows.iter_mut().for_each(|row| row.accept(&changes));
+pub(super) fn accept(
+    catalogue: &Catalogue,
+    scenario: &Scenario,
+    rows: &mut [StoredRow],
+    weaker: bool,
+) -> Result<(), Refused> {
+    let changes: Vec<ExpectationChange> = rows.iter().flat_map(|row| changes(row, weaker)).collect();
+    if changes.is_empty() {
+        return Ok(());
     }
+    let edit = |text: &str| fencepost_scenario::accept(&scenario.expect.by_variant_in(text)?, &changes).ok();
+    let is_applied = |changed: &Scenario| {
+        changes.iter().all(|change| {
+            changed.expect.may_violate(&change.variant, &change.property)
+                == (change.expected != NewExpectation::Held)
+        })
+    };
+    edit_file(catalogue, rows, "[expect]", edit, is_applied)?;
+    for change in &changes {
+        let word = match change.expected {
+            NewExpectation::Broken => "breaks",
+            NewExpectation::MayBreak => "may break",
+            NewExpectation::Held => "holds",
+        };
+        print_stderr(&format!("Accepted {}: {} {word} {}\n", scenario.path, change.variant, change.property));
+    }
+    rows.iter_mut().for_each(|row| row.accept(&changes));
     Ok(())
 }
 
@@ -90,33 +99,35 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
 
 /// Whether all the scenario's seeds were run, and the search vouches for what it did not find.
 fn is_thorough(row: &StoredRow) -> bool {
-    let has_all_seeds = !row.partial && row.missing == 0 && row.head.seeds.cover(row.of.seeds);
-    has_all_seeds && row.search.as_ref().is_some_and(|search| search.unclear.is_none())
+    row.has_all_seeds() && row.search.as_ref().is_some_and(|search| search.unclear.is_none())
 }
 
-/// Writes changes into a scenario file. Fails if the file has changed since it was run.
-fn write(catalogue: &Catalogue, row: &StoredRow, changes: &[ExpectationChange]) -> Result<(), Refused> {
-    let (id, path, digest) = (&row.head.scenario, &row.of.path, row.of.digest);
+/// Changes one table in the file of these rows, and returns the new scenario. Fails if the file has changed since it was run.
+pub(super) fn edit_file(
+    catalogue: &Catalogue,
+    rows: &mut [StoredRow],
+    table: &str,
+    edit: impl Fn(&str) -> Option<String>,
+    is_applied: impl Fn(&Scenario) -> bool,
+) -> Result<Scenario, Refused> {
+    let ScenarioHead { id, path, digest, .. } = &rows[0].of;
     let text = TextFile::SCENARIO.read_to_edit(path).map_err(|error| {
         let help = "only scenario files can be changed, not built-in scenarios";
         Refused::unreadable(path, error, help)
     })?;
     let vocabulary = catalogue.vocabulary();
     let is_what_was_run =
-        parse_file(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == digest);
+        parse_file(id, path, &text, &vocabulary).is_ok_and(|scenario| scenario.digest == *digest);
     if !is_what_was_run {
         return Err(Refused::bad(format!("`{path}` was changed during the run"), "run it again"));
     }
-    let changed = accept(&text, changes);
-    let changed =
-        changed.map_err(|error| Refused::bad(format!("`{path}`: {error}"), "edit `[expect]` by hand"))?;
-    let expect = parse_file(id, path, &changed, &vocabulary)?.expect;
-    let is_applied = |change: &ExpectationChange| {
-        let property = change.property.as_str();
-        expect.may_violate(&change.variant, property) == (change.expected != NewExpectation::Held)
-    };
-    if !changes.iter().all(is_applied) {
-        return Err(Refused::bad(format!("`[expect]` of `{path}` cannot be changed"), "edit it by hand"));
+    let unchangeable = || Refused::bad(format!("`{table}` of `{path}` cannot be changed"), "edit it by hand");
+    let changed = edit(&text).ok_or_else(unchangeable)?;
+    let scenario = parse_file(id, path, &changed, &vocabulary)?;
+    if !is_applied(&scenario) {
+        return Err(unchangeable());
     }
-    save(Path::new(path), &changed)
+    save(Path::new(path), &changed)?;
+    rows.iter_mut().for_each(|row| row.of.digest = scenario.digest);
+    Ok(scenario)
 }

@@ -6,7 +6,7 @@ use crate::progress::Progress;
 use crate::supervisor::Supervision;
 use fencepost_explore::grid::{GridSearchOptions, search_rows};
 use fencepost_report::page::LoadedRun;
-use fencepost_report::{grid, stored};
+use fencepost_report::{crowds, grid, stored};
 use fencepost_sweep::store::Store;
 use fencepost_sweep::{Catalogue, NotRepeated, Refused, Selection, StopFlag, Summary, SweepOptions};
 
@@ -37,6 +37,8 @@ pub(super) fn show(args: &RunArgs, loaded: &LoadedRun, not_repeated: &[NotRepeat
         return print(&stored::findings_and_totals(&loaded.rows, not_repeated, summary, usize::MAX));
     }
     print(&grid::terminal(&loaded.grid, terminal_width()));
+    print(&stored::figures(&loaded.rows));
+    print(&crowds::terminal(&loaded.crowds));
     print(&stored::findings_and_totals(&loaded.rows, not_repeated, summary, FINDINGS));
     print(&grid::next_command(&loaded.grid));
 }

@@ -1,9 +1,10 @@
 //! `fencepost run`: runs scenarios and checks the results against their expectations.
 
 pub(crate) mod args;
-mod contention;
 mod expectations;
+mod floors;
 mod grid;
+mod metrics;
 mod time_taken;
 
 use super::outcome::{RequestedReports, SweepResults, write_page};
@@ -23,11 +24,13 @@ use fencepost_model::UnusedValue;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::unused::notes as unused_notes;
-use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, json};
+use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, crowds, json};
+use fencepost_scenario::Accept;
+use fencepost_scenario::keys::LARGEST_CROWD;
 use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Exit, Refused, Row, RunEvent, Selection, StopFlag, SweepOptions, find_fatal_run,
-    sweep_and_store,
+    Catalogue, Exit, Refused, ReplayError, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,
+    find_fatal_run, measure_crowds, sweep_and_store,
 };
 use time_taken::TimeTaken;
 
@@ -38,7 +41,21 @@ pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervisi
     if args.ask {
         selection.expect_nothing(catalogue);
     }
+    if args.contention.is_some() {
+        ask_for_crowds(&mut selection)?;
+    }
     prepare(catalogue, args, selection, supervision)?.execute(catalogue, supervision)
+}
+
+fn ask_for_crowds(selection: &mut Selection) -> Result<(), Refused> {
+    let [only] = &mut selection.scenarios[..] else {
+        return Err(Refused::bad(
+            format!("`--contention` needs one scenario, but {} are selected", selection.scenarios.len()),
+            "name one, or write `crowds-up-to = 10000` under `[clients]` in the scenario for load",
+        ));
+    };
+    only.scenario.largest_crowd.get_or_insert(LARGEST_CROWD);
+    Ok(())
 }
 
 /// The checked options and selected scenarios of `fencepost run`.
@@ -65,14 +82,11 @@ fn prepare(
     options.watch = Some(supervision.watch(options.threads()));
     let github = args.format == Some(RunFormat::Github);
     let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
-    if args.grid {
-        reports.require_search()?;
-    }
     let asked = StoredRequest { grid: args.grid, ask: args.ask, ..StoredRequest::of(&args.request(), seeds) };
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &supervision.began().at());
     args.monitoring.check()?;
-    check_writable(&[args.html.as_deref()])?;
-    args.contention.iter().try_for_each(|path| contention::check(&selection, path))?;
+    check_writable(&[args.html.as_deref(), args.contention.as_deref()])?;
+    reports.require_comparable(&head)?;
     Ok(PreparedRun { args, selection, options, reports, head })
 }
 
@@ -97,20 +111,22 @@ impl PreparedRun {
         let store = storage.as_ref().map(|storage| &storage.store);
         let mut results = self.sweep(catalogue, &stop, store);
         self.search(catalogue, supervision, &stop, store)?;
+        results.crowds =
+            measure_crowds(catalogue, &self.selection, self.options, &stop).map_err(ReplayError::Internal)?;
+        store.map(|store| store.store_crowds(&results.crowds)).transpose()?;
+        if stop.is_raised() && !results.summary.stopped {
+            let swept = Summary { stopped: true, ..results.summary.clone() };
+            results.summary.take_runs(&swept);
+        }
         let loaded = storage.as_ref().map(|it| self.close(it, &mut results, &stop)).transpose()?.flatten();
         if self.options.measure {
-            self.args.monitoring.write(&contention::monitored(&self.selection, &results.rows))?;
+            self.args.monitoring.write(&metrics::monitored(&self.selection, &results.rows))?;
         }
         let exit = self.report(catalogue, results, loaded, storage.as_ref())?;
         if self.args.grid && !self.args.quiet {
             print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
         }
-        // Skip the `--contention` page if a lock has hung or crashed the process, because the page's runs are
-        // not supervised.
-        let page = self.args.contention.as_ref().filter(|_| self.selection.fatal_runs.is_empty());
-        let Some(path) = page else { return Ok(exit) };
-        let scenario = &self.selection.scenarios[0];
-        Ok(exit.worst(contention::write_page(catalogue, scenario, self.options.runtime, &stop, path)?))
+        Ok(exit)
     }
 
     fn search(
@@ -182,7 +198,7 @@ impl PreparedRun {
         if !self.args.quiet && !self.args.grid {
             print_stderr(&taken.describe(&self.args, self.options.threads(), &summary, took));
         }
-        SweepResults { rows, not_repeated, summary }
+        SweepResults { rows, not_repeated, summary, crowds: Vec::new() }
     }
 
     /// The values without an effect on this row, each with its file and variant. Shipped scenarios run many locks
@@ -209,6 +225,18 @@ impl PreparedRun {
         self.args.accept || self.args.accept_weaker
     }
 
+    /// Writes the results into the expectations and the floors of each scenario file.
+    fn accept(&self, catalogue: &Catalogue, rows: &mut [StoredRow]) -> Result<(), Refused> {
+        let accept = if self.args.accept_weaker { Accept::Weaker } else { Accept::Stronger };
+        let comparison = self.reports.compare(rows, self.head.partition);
+        let by_scenario = rows.chunk_by_mut(|one, next| one.head.scenario == next.head.scenario);
+        for (rows, chosen) in by_scenario.zip(&self.selection.scenarios) {
+            expectations::accept(catalogue, &chosen.scenario, rows, self.args.accept_weaker)?;
+            floors::accept(catalogue, &chosen.scenario, rows, (accept, comparison.as_ref()))?;
+        }
+        Ok(())
+    }
+
     /// Updates the expectations, judges the run, and writes every output that states its result.
     fn report(
         &self,
@@ -221,23 +249,25 @@ impl PreparedRun {
             || results.rows.iter().map(|row| StoredRow::of(row, &self.head, &StoredTextRenderer)).collect();
         let mut rows: Vec<StoredRow> = loaded.as_ref().map_or_else(of_sweep, |loaded| loaded.rows.clone());
         if self.accepts() {
-            expectations::accept_all(catalogue, &mut rows, self.args.accept_weaker)?;
+            self.accept(catalogue, &mut rows)?;
             loaded.iter_mut().for_each(|loaded| loaded.rows.clone_from(&rows));
         }
         let comparison = self.reports.compare(&rows, self.head.partition);
         let verdict = RunVerdict::of(&rows, &results.not_repeated, &results.summary, comparison);
         let with_grid = loaded.as_ref().filter(|_| self.args.grid);
+        let crowds = if self.args.quiet { String::new() } else { crowds::terminal(&results.crowds) };
         if self.is_json() {
             if self.judges_rows_later() {
                 results.print_judged_rows(&verdict);
             }
             with_grid.iter().for_each(|it| print_data(&fencepost_report::grid::json_line(&it.grid)));
             print_data(&verdict.json_line());
-            print_stderr(&self.reports.comparison_text(&verdict));
+            print_stderr(&(crowds + &self.reports.comparison_text(&verdict)));
         } else {
-            with_grid
-                .iter()
-                .for_each(|it| grid::show(&self.args, it, &results.not_repeated, &verdict.summary));
+            match with_grid {
+                Some(loaded) => grid::show(&self.args, loaded, &results.not_repeated, &verdict.summary),
+                None => print(&crowds),
+            }
             print(&self.reports.comparison_text(&verdict));
         }
         self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?;
@@ -262,8 +292,12 @@ impl PreparedRun {
             print_stderr(&format!("Report   fencepost report {}\n", quoted_path(&storage.store.dir)));
         }
         let folder = storage.kept_folder().filter(|_| args.grid && args.partition.is_none());
-        let Some(loaded) = loaded.filter(|_| args.html.is_some() || folder.is_some()) else { return Ok(()) };
-        write_page(catalogue, loaded, self.reports.baseline()?.as_ref(), args.html.as_deref(), folder)
+        let named = args.html.as_deref().or(args.contention.as_deref());
+        let Some(loaded) = loaded.filter(|_| named.is_some() || folder.is_some()) else { return Ok(()) };
+        let baseline = self.reports.baseline()?;
+        write_page(catalogue, loaded, baseline.as_ref(), named, folder)?;
+        let second = args.contention.as_deref().filter(|_| args.html.is_some());
+        second.map_or(Ok(()), |path| write_page(catalogue, loaded, baseline.as_ref(), Some(path), None))
     }
 }
 

@@ -2,6 +2,7 @@
 
 pub(super) mod results;
 
+use super::own_values::OwnValue;
 use super::run::args::RunFormat;
 use super::shared_args::{ExecutionArgs, JobArgs, runtime};
 use super::{Outcome, index};
@@ -30,6 +31,9 @@ pub(crate) struct VerifyArgs {
     pub what: Vec<String>,
     #[command(flatten)]
     pub job: JobArgs,
+    /// An option of the library or a setting of the lock, such as `persistence=aof-always`
+    #[arg(long = "set", value_name = "NAME=VALUE")]
+    pub own_values: Vec<OwnValue>,
     /// Time for each lock, such as `10m`
     #[arg(long = "for", value_name = "TIME", conflicts_with = "effort")]
     pub time: Option<Span>,
@@ -62,7 +66,11 @@ pub(crate) struct VerifyArgs {
 
 pub(crate) fn verify(catalogue: &Catalogue, args: &VerifyArgs, supervision: &Supervision) -> Outcome {
     let (runtime, subjects) = (runtime(args.execution.runtime)?, subjects(catalogue, &args.what)?);
-    let subjects = Subject::for_job(catalogue, subjects, args.job.job())?;
+    let mut locks = Vec::from_iter(subjects.iter().map(|subject| subject.variant.clone()));
+    args.own_values.iter().try_for_each(|it| it.apply(&mut locks, &catalogue.vocabulary()))?;
+    let subjects =
+        subjects.into_iter().zip(&locks).map(|(subject, lock)| subject.with_variant(catalogue, lock));
+    let subjects = Subject::for_job(catalogue, subjects.collect::<Result<_, _>>()?, args.job.job())?;
     let partition = args.partition.map(PartitionArg::resolve).transpose()?;
     let limits = SearchLimits {
         effort: args.time.is_none().then_some(args.effort),

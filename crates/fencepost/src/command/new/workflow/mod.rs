@@ -8,7 +8,7 @@ mod scenario_suite;
 
 use super::github_runner::{cargo_build, note_subfolder};
 use super::{CreatedFiles, check_free};
-use fencepost_sweep::Refused;
+use fencepost_sweep::{Refused, SCENARIO_FOLDER};
 use std::path::{Path, PathBuf};
 
 const KINDS: [&str; 5] = ["job", "scenarios", "advice", "try", "lock"];
@@ -76,7 +76,10 @@ pub(super) fn new(
 fn fitting_kind() -> &'static str {
     if fencepost_checkout::is_lock_project() {
         "lock"
-    } else if !crate::command::job_files::find().is_empty() {
+    } else if crate::command::job_files::find()
+        .iter()
+        .any(|file| !Path::new(file).starts_with(SCENARIO_FOLDER))
+    {
         "job"
     } else if scenario_suite::has_scenarios().is_ok_and(|has| has) {
         "scenarios"

@@ -1,13 +1,13 @@
 //! `fencepost new workflow scenarios`: writes a workflow that compares the scenarios with the main branch.
 
+use super::super::CreatedFiles;
 use super::super::github_runner::{cargo_build, install_step};
-use super::super::{CreatedFiles, scenario};
 use super::{BASELINE, fencepost_checkout};
 use fencepost_sweep::{Catalogue, Refused, SCENARIO_FOLDER, ScenarioIndex};
 use std::path::Path;
 
-/// The scenario that is written if the project has none.
-const FIRST_SCENARIO: &str = "locks.toml";
+/// The folder of the suite that is written if the project has no scenario.
+const FIRST_SUITE: &str = "team";
 
 pub(super) fn has_scenarios() -> Result<bool, Refused> {
     Ok(!ScenarioIndex::open(&Catalogue::new(), Path::new(SCENARIO_FOLDER))?.sources().is_empty())
@@ -28,7 +28,9 @@ pub(super) fn write(
             return Err(Refused::bad("`--binary` has no effect in a lock project", help));
         }
         if !has_scenarios {
-            created.note(format!("Put the name of your lock into {SCENARIO_FOLDER}/{FIRST_SCENARIO}."));
+            created.note(format!(
+                "Put the name of your lock into {SCENARIO_FOLDER}/{FIRST_SUITE}/designs.toml."
+            ));
         }
         let install =
             fencepost_checkout::step(created)? + &cargo_build("fencepost-scenarios", "cargo build --quiet");
@@ -40,8 +42,9 @@ pub(super) fn write(
         include_str!("scenarios.yml").replace("{{baseline}}\n", BASELINE).replace("{{fencepost}}", program);
     created.write(path, text.replace("{{install}}\n", &install))?;
     if !has_scenarios {
-        let first = folder.join(FIRST_SCENARIO);
-        created.write(&first, scenario::text(&first))?;
+        for (name, text) in fencepost_catalogue::team_suite() {
+            created.write(&folder.join(FIRST_SUITE).join(name), text)?;
+        }
     }
     Ok(next)
 }

@@ -1,5 +1,5 @@
 # Runs the scenarios in the folder `scenarios`, also the regression tests in `scenarios/regressions`.
-# Fails if a result is unexpected, or if a lock is less safe than on the main branch.
+# Fails if a result is unexpected, or if a lock is less safe or less useful than on the main branch.
 # Written by `fencepost new workflow scenarios`; change it as you like.
 
 name: lock scenarios

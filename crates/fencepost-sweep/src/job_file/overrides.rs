@@ -3,8 +3,7 @@
 use super::LoadedJob;
 use super::reference::Place;
 use super::references::{References, UncheckedPlace};
-use fencepost_scenario::JobLock;
-use fencepost_sweep::Catalogue;
+use fencepost_scenario::{JobLock, Vocabulary};
 
 /// Each needs a search of its own.
 const MOST_OVERRIDES: usize = 6;
@@ -21,7 +20,7 @@ pub(super) struct Override {
 
 /// One lock of a job file, with the values of one place.
 #[derive(Clone, Copy)]
-pub(crate) struct PlacedLock<'a> {
+pub struct PlacedLock<'a> {
     pub job: &'a LoadedJob,
     /// The position of the lock in its file.
     pub index: usize,
@@ -44,7 +43,7 @@ impl UncheckedPlace {
 
 impl LoadedJob {
     /// The locks of the file, followed by those that a second place gives other values.
-    pub(crate) fn placed_locks(&self) -> Vec<PlacedLock<'_>> {
+    pub fn placed_locks(&self) -> Vec<PlacedLock<'_>> {
         let own = (0..self.file.locks.len()).map(|index| PlacedLock { job: self, index, overridden: None });
         let others = self.overrides.iter().flat_map(|Override { label, place, job, locks }| {
             locks.iter().map(move |&index| PlacedLock { job, index, overridden: Some((label, place)) })
@@ -52,18 +51,13 @@ impl LoadedJob {
         own.chain(others).collect()
     }
 
-    /// Whether a second place gives one of its values, or may do so.
-    pub fn has_overrides(&self) -> bool {
-        !self.overrides.is_empty() || !self.unchecked.is_empty()
-    }
-
     /// `text` is the job file as it is written.
-    pub(super) fn add_overrides(&mut self, catalogue: &Catalogue, text: &str, references: &References) {
+    pub(super) fn add_overrides(&mut self, vocabulary: &Vocabulary, text: &str, references: &References) {
         self.unchecked = references.unreadable();
         for label in references.labels() {
             let overridden = references.overridden_by(label);
             let place = overridden[0].1.clone();
-            match self.with_values_of(label, catalogue, text, references) {
+            match self.with_values_of(label, vocabulary, text, references) {
                 Ok(job) if self.overrides.iter().any(|known| known.job.text == job.text) => {}
                 Ok(_) if self.overrides.len() == MOST_OVERRIDES => {
                     let why = format!("only {MOST_OVERRIDES} such places are checked");
@@ -89,12 +83,12 @@ impl LoadedJob {
     fn with_values_of(
         &self,
         label: &str,
-        catalogue: &Catalogue,
+        vocabulary: &Vocabulary,
         text: &str,
         references: &References,
     ) -> Result<LoadedJob, &'static str> {
-        let job = LoadedJob::of_resolved(catalogue, &self.path, text, references, Some(label));
-        let job = job.and_then(|job| job.rows(catalogue).map(|_| job));
+        let job = LoadedJob::of_resolved(vocabulary, &self.path, text, references, Some(label));
+        let job = job.and_then(|job| job.check_times().map(|()| job));
         let mut job = job.map_err(|_| "its value does not fit the lock")?;
         let shared =
             |it: &LoadedJob| (it.file.job.latency, it.file.job.write_timeout, it.file.job.obeys_deadline);

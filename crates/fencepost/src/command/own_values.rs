@@ -28,7 +28,7 @@ impl std::fmt::Display for OwnValue {
 
 impl OwnValue {
     /// Gives the value to each lock that has such an option or setting. Fails if none has.
-    pub(super) fn apply(&self, locks: &mut [Variant], vocabulary: &Vocabulary) -> Result<(), Refused> {
+    pub fn apply(&self, locks: &mut [Variant], vocabulary: &Vocabulary) -> Result<(), Refused> {
         let all = Vec::from_iter(locks.iter().flat_map(specs).map(|spec| spec.name));
         if !all.contains(&&*self.name) {
             let help = "`fencepost explain LOCK` shows the options of a lock";

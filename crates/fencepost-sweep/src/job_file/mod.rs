@@ -12,24 +12,19 @@
 #[cfg(feature = "full")]
 mod config;
 pub mod keys;
-pub(crate) mod overrides;
-pub(crate) mod reference;
+pub mod overrides;
+pub mod reference;
 mod references;
 #[cfg(feature = "full")]
 mod source;
 mod typed_value;
 
-use crate::margins::hazard::{HazardFacts, stated_amount};
-use crate::rows::JobRow;
-use fencepost_explore::grid::FaultFamily;
-use fencepost_model::{Hazard, Span};
+use crate::job::{apply_job, side_effects};
+use crate::text_stream::unpacked;
+use crate::{Refused, TextFile};
 use fencepost_scenario::keys::JOB_TIMES;
-use fencepost_scenario::{Advice, Job, JobFile, JobLock, is_job_file, parse_job};
-use fencepost_sweep::job::{apply_job, side_effects};
-use fencepost_sweep::store::SettingChange;
-use fencepost_sweep::text_stream::unpacked;
-use fencepost_sweep::{Catalogue, Refused, TextFile};
-use overrides::{Override, PlacedLock};
+use fencepost_scenario::{Advice, Job, JobFile, JobLock, Variant, Vocabulary, is_job_file, parse_job};
+use overrides::Override;
 use reference::Place;
 use references::{References, Resolved, UncheckedPlace};
 use std::collections::BTreeMap;
@@ -37,9 +32,7 @@ use std::path::{Path, PathBuf};
 
 /// The usual name of a job file.
 pub const FILE: &str = "lock.toml";
-/// A floor or a measurement makes the faults larger, but not beyond this many leases, or else [`LONG_FAULT`].
-const MOST_LEASES: u64 = 100;
-const LONG_FAULT: Span = Span::from_secs(3_600);
+
 pub struct LoadedJob {
     pub path: PathBuf,
     /// Its locks have the numbers of `[job]`.
@@ -47,13 +40,13 @@ pub struct LoadedJob {
     /// Sentences about values that are not used as they stand.
     pub notes: Vec<String>,
     /// The text with the application's values in it.
-    pub(crate) text: String,
+    pub text: String,
     /// The place of each such value, by its keys in the job file.
-    pub(crate) origins: BTreeMap<Vec<String>, Place>,
+    pub origins: BTreeMap<Vec<String>, Place>,
     /// The reference to each such value, in one spelling.
-    pub(crate) references: BTreeMap<Vec<String>, String>,
+    pub references: BTreeMap<Vec<String>, String>,
     overrides: Vec<Override>,
-    pub(crate) unchecked: Vec<UncheckedPlace>,
+    pub unchecked: Vec<UncheckedPlace>,
 }
 
 pub fn is_job(path: &Path) -> bool {
@@ -74,38 +67,37 @@ pub fn read_text(path: &Path) -> Result<String, Refused> {
 
 impl LoadedJob {
     /// The files that it names are relative to its folder.
-    pub fn read(catalogue: &Catalogue, path: &Path) -> Result<LoadedJob, Refused> {
-        LoadedJob::of_text(catalogue, path, &read_text(path)?)
+    pub fn read(vocabulary: &Vocabulary, path: &Path) -> Result<LoadedJob, Refused> {
+        LoadedJob::of_text(vocabulary, path, &read_text(path)?)
     }
 
-    pub fn of_text(catalogue: &Catalogue, path: &Path, text: &str) -> Result<LoadedJob, Refused> {
-        let references = References::read(path, text, &catalogue.vocabulary())?;
-        let mut job = LoadedJob::of_resolved(catalogue, path, text, &references, None)?;
-        job.add_overrides(catalogue, text, &references);
+    pub fn of_text(vocabulary: &Vocabulary, path: &Path, text: &str) -> Result<LoadedJob, Refused> {
+        let references = References::read(path, text, vocabulary)?;
+        let mut job = LoadedJob::of_resolved(vocabulary, path, text, &references, None)?;
+        job.add_overrides(vocabulary, text, &references);
         Ok(job)
     }
 
     /// The job with the values of the place that has this label, or else of the named places.
     fn of_resolved(
-        catalogue: &Catalogue,
+        vocabulary: &Vocabulary,
         path: &Path,
         text: &str,
         references: &References,
         label: Option<&str>,
     ) -> Result<LoadedJob, Refused> {
-        let vocabulary = catalogue.vocabulary();
         let resolved = references.resolve(text, label);
         let log = |name: &str| {
             let log = TextFile::LOG.read_through(&path.with_file_name("").join(name), unpacked);
             log.map(|it| it.text.into_bytes()).map_err(|error| error.to_string())
         };
-        let mut file = parse_job(&path.display().to_string(), &resolved.text, &vocabulary, &log)
+        let mut file = parse_job(&path.display().to_string(), &resolved.text, vocabulary, &log)
             .map_err(|errors| errors.moved_to(text, |error| resolved.relocate(error)))?;
         let Resolved { text, origins, .. } = resolved;
         let mut notes = references.notes();
         let mut locks = Vec::from_iter(file.locks.iter().map(|it| it.advice.variant.clone()));
         let job = file.job;
-        let not_taken = apply_job(&job, &mut locks, &vocabulary);
+        let not_taken = apply_job(&job, &mut locks, vocabulary);
         notes.extend(not_taken.map_err(|refused| in_file(refused, path))?.into_iter().map(|(_, note)| note));
         for (JobLock { advice, .. }, lock) in file.locks.iter_mut().zip(locks) {
             let stated = advice.variant.options().into_iter().filter(|(spec, _)| states(advice, spec.name));
@@ -130,53 +122,22 @@ impl LoadedJob {
         })
     }
 
-    /// One row for each lock, and a further one for each place that overrides its values.
-    pub fn rows(&self, catalogue: &Catalogue) -> Result<Vec<JobRow>, Refused> {
-        self.placed_locks()
-            .into_iter()
-            .map(|PlacedLock { job, index, .. }| job.row(catalogue, index))
-            .collect()
+    /// Fails if `compare` cannot simulate the job's work or latency.
+    pub fn check_times(&self) -> Result<(), Refused> {
+        let Job { work, latency, .. } = self.file.job;
+        let Some(time) = work.into_iter().chain(latency).find(|time| !JOB_TIMES.contains(time)) else {
+            return Ok(());
+        };
+        let message = format!("in `{}`, work or a latency of {time} is out of range", self.path.display());
+        Err(Refused::bad(message, format!("`compare` takes {} to {}", JOB_TIMES.start(), JOB_TIMES.end())))
     }
 
-    fn row(&self, catalogue: &Catalogue, index: usize) -> Result<JobRow, Refused> {
-        let Job { work, latency, servers, .. } = self.file.job;
-        if let Some(time) = work.into_iter().chain(latency).find(|time| !JOB_TIMES.contains(time)) {
-            let message =
-                format!("in `{}`, work or a latency of {time} is out of range", self.path.display());
-            return Err(Refused::bad(
-                message,
-                format!("`compare` takes {} to {}", JOB_TIMES.start(), JOB_TIMES.end()),
-            ));
-        }
-        let JobLock { advice, margins, .. } = &self.file.locks[index];
-        let implied = advice.implied.clone();
-        let lock = implied
-            .and_then(|(option, value)| advice.variant.with_option(option, value, &catalogue.vocabulary()));
-        let lock = lock.filter(|_| servers.is_none()).unwrap_or_else(|| advice.variant.clone());
-        let most = lock.lease().unwrap_or_default().saturating_mul(MOST_LEASES).max(LONG_FAULT);
-        let sizes = margins.iter().filter_map(|it| it.least).chain(self.measured().into_values());
-        let job = Job { largest_fault: sizes.max().map(|size| size.min(most)), ..advice.job };
-        Ok(JobRow::named(job, lock))
-    }
-
-    /// The largest faults under `[environment]`.
-    pub fn measured(&self) -> BTreeMap<FaultFamily, Span> {
-        let advice = &self.file.locks[0].advice;
-        let size = |hazard| Some((HazardFacts::of(hazard).column?, Span(stated_amount(hazard, advice)?)));
-        Hazard::ALL.iter().filter_map(|(hazard, ..)| size(*hazard)).collect()
-    }
-
-    /// The row of one lock if a key had its old value; `None` if the file is not valid then.
-    pub fn reverted(&self, catalogue: &Catalogue, index: usize, change: &SettingChange) -> Option<JobRow> {
-        let own = Vec::from_iter(change.key.split('.').map(str::to_owned));
-        let is_of_lock = fencepost_scenario::keys::JOB_VARIANT.key(&own[0]).is_some();
-        let path = if is_of_lock { [&self.file.locks[index].table[..], &own].concat() } else { own };
-        let mut document = self.text.parse().ok()?;
-        keys::set(&mut document, &path, change.before.as_deref().map(str::parse).transpose().ok()?)?;
-        let old = LoadedJob::of_text(catalogue, &self.path, &document.to_string()).ok()?;
-        let mut row = old.rows(catalogue).ok()?.into_iter().nth(index)?;
-        row.lock.name.clone_from(&self.file.locks[index].advice.variant.name);
-        Some(row)
+    /// The lock at this position, with a replica if the file describes a failover.
+    pub fn variant(&self, index: usize, vocabulary: &Vocabulary) -> Variant {
+        let advice = &self.file.locks[index].advice;
+        let implied = advice.implied.clone().filter(|_| self.file.job.servers.is_none());
+        let lock = implied.and_then(|(option, value)| advice.variant.with_option(option, value, vocabulary));
+        lock.unwrap_or_else(|| advice.variant.clone())
     }
 }
 

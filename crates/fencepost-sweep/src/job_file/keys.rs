@@ -42,7 +42,7 @@ fn below(table: &dyn TableLike, parent: &[String], breaks: &[usize]) -> Vec<Entr
 }
 
 /// Sets or removes a value, and keeps the comments around it. `None` if the path leads through something else than tables.
-pub(crate) fn set(document: &mut DocumentMut, path: &[String], value: Option<Value>) -> Option<()> {
+pub fn set(document: &mut DocumentMut, path: &[String], value: Option<Value>) -> Option<()> {
     let (key, parents) = path.split_last()?;
     let mut item = document.as_item_mut();
     for parent in parents {

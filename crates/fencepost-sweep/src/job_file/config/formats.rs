@@ -2,7 +2,7 @@
 
 use super::placeholder::without_erb;
 use super::yaml;
-use crate::file::reference::Problem;
+use crate::job_file::reference::Problem;
 use java_properties::LineContent;
 use regex::Regex;
 use serde_json::Value;

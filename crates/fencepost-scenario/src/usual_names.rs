@@ -1,6 +1,6 @@
 //! The names by which people know their locks.
 
-use fencepost_scenario::Cure;
+use crate::Cure;
 
 /// Each shipped lock or preset with its other names.
 const USUAL_NAMES: &[(&str, &[&str])] = &[
@@ -22,10 +22,15 @@ const USUAL_NAMES: &[(&str, &[&str])] = &[
 
 /// Our name for what somebody has typed, such as `redisson-rlock-versioned` for `Redisson-versioned`.
 pub fn own_name(typed: &str) -> String {
-    let typed = typed.to_lowercase().replace([' ', '_'], "-");
+    let typed = in_lower_case(typed);
     let (lock, cure) = Cure::split(&typed);
     let known = USUAL_NAMES.iter().find(|(_, others)| others.contains(&lock));
     format!("{}{}", known.map_or(lock, |(own, _)| own), cure.map_or("", Cure::suffix))
+}
+
+/// A name in the spelling of our own: small letters and hyphens.
+pub(crate) fn in_lower_case(typed: &str) -> String {
+    typed.to_lowercase().replace([' ', '_'], "-")
 }
 
 /// Stores and libraries that have no model, each with the nearest one and how it differs.
@@ -57,11 +62,15 @@ const WITHOUT_MODEL: &[(&[&str], &str)] = &[
 ];
 
 /// The nearest model for a name from [`own_name`]; `None` unless it is known to have none of its own.
-pub(crate) fn nearest_model(name: &str) -> Option<&'static str> {
+pub fn nearest_model(name: &str) -> Option<&'static str> {
     WITHOUT_MODEL.iter().find(|(names, _)| names.contains(&name)).map(|(_, help)| *help)
 }
 
-pub(crate) fn other_names() -> impl Iterator<Item = &'static str> {
-    let of_models = USUAL_NAMES.iter().flat_map(|(_, others)| others.iter());
-    of_models.chain(WITHOUT_MODEL.iter().flat_map(|(names, _)| names.iter())).copied()
+/// The other names of the locks and presets.
+pub(crate) fn of_models() -> impl Iterator<Item = &'static str> {
+    USUAL_NAMES.iter().flat_map(|(_, others)| others.iter()).copied()
+}
+
+pub fn other_names() -> impl Iterator<Item = &'static str> {
+    of_models().chain(WITHOUT_MODEL.iter().flat_map(|(names, _)| names.iter()).copied())
 }

@@ -2,9 +2,9 @@
 
 use super::formats::{Format, Setting};
 use super::placeholder::names_in;
-use crate::file::reference::{Place, Problem};
+use crate::TextFile;
+use crate::job_file::reference::{Place, Problem};
 use fencepost_model::bad_bytes::MARK;
-use fencepost_sweep::TextFile;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 use std::{fs, io};

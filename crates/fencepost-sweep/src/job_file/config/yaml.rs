@@ -1,7 +1,7 @@
 //! Reads the documents of a YAML file, with their anchors and merged tables.
 
 use super::formats::invalid;
-use crate::file::reference::Problem;
+use crate::job_file::reference::Problem;
 use serde_json::{Map, Value};
 use std::collections::BTreeMap;
 use yaml_rust2::parser::Parser;

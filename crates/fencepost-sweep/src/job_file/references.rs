@@ -3,9 +3,9 @@
 use super::keys::{Entry, entries};
 use super::reference::{OtherPlace, Place, Problem, Reading, Reference};
 use super::typed_value::{kind_of, typed};
+use crate::Refused;
 use fencepost_model::bad_bytes;
 use fencepost_scenario::{Diagnostic, Diagnostics, Vocabulary};
-use fencepost_sweep::Refused;
 use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
@@ -39,7 +39,7 @@ struct PlacedValue {
 
 /// A place that may override a value of the job, and whose value cannot be checked.
 #[derive(Clone)]
-pub(crate) struct UncheckedPlace {
+pub struct UncheckedPlace {
     pub place: Place,
     /// Words that follow the name of the key.
     pub why: String,

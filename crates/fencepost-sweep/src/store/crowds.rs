@@ -1,0 +1,35 @@
+//! The file `crowds.json` of a stored sweep.
+
+use super::files::STORE_FORMAT;
+use super::read::StoredSweep;
+use super::write::{Store, json};
+use crate::{CrowdSeries, OutputFolder, Refused};
+use serde::{Deserialize, Serialize};
+
+const FILE: &str = "crowds.json";
+
+#[derive(Serialize, Deserialize)]
+struct CrowdFile {
+    format: u32,
+    crowds: Vec<CrowdSeries>,
+}
+
+impl Store {
+    pub fn store_crowds(&self, crowds: &[CrowdSeries]) -> Result<(), Refused> {
+        write_crowds(self.folder(), crowds.to_vec())
+    }
+}
+
+/// Writes nothing if there are none.
+pub(super) fn write_crowds(folder: OutputFolder<'_>, crowds: Vec<CrowdSeries>) -> Result<(), Refused> {
+    if crowds.is_empty() {
+        return Ok(());
+    }
+    folder.write(FILE, &json(&CrowdFile { format: STORE_FORMAT, crowds }))
+}
+
+impl StoredSweep {
+    pub fn crowds(&self) -> Result<Vec<CrowdSeries>, Refused> {
+        Ok(self.optional::<CrowdFile>(FILE)?.map(|file| file.crowds).unwrap_or_default())
+    }
+}
