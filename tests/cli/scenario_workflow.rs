@@ -81,10 +81,15 @@ fn a_worse_lock_fails_and_a_harmless_change_passes() {
 #[ignore = "needs shell, git"]
 fn the_first_run_needs_no_baseline() {
     let project = repository(None);
-    project.write(
-        "scenarios/locks.toml",
-        project.read("scenarios/locks.toml").replace("seeds = 100", "seeds = 3"),
-    );
+    // One scenario and one design of the written suite are enough here.
+    for (name, text) in fencepost_catalogue::team_suite() {
+        let path = format!("scenarios/team/{}", name.display());
+        match name.to_str().unwrap() {
+            "holder-crash.toml" => {}
+            "designs.toml" => project.write(&path, text.split("# Invoices").next().unwrap()),
+            _ => std::fs::remove_file(project.path(&path)).unwrap(),
+        }
+    }
     commit(&project);
     check(&project, GitHubEvent::FIRST_PUSH).expect(0, &["::notice::There is no baseline"]);
 }

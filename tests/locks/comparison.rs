@@ -39,11 +39,11 @@ fn the_gallery_has_every_section_lock_and_library() {
         (presets, read("comparison.html")),
     ];
     // `compare` measures costs in runs of their own. Only the page of a suite takes them from its random runs.
-    let of_suite = read("systems.html");
-    let only_of_other_suites = ["against", "patterns", "comparison"];
+    let of_suites = [read("systems.html"), read("suite.html")];
+    let only_of_other_suites = ["against", "questions", "comparison"];
     for (anchor, title) in sections().filter(|(anchor, _)| !only_of_other_suites.contains(anchor)) {
         let heading = format!("<h2>{title}</h2></summary><div id=\"{anchor}\">");
-        let mut all = pages.iter().map(|(_, page)| page).chain([&of_suite]);
+        let mut all = pages.iter().map(|(_, page)| page).chain(&of_suites);
         assert!(all.any(|page| page.contains(&heading)), "the section `{title}` {stale}");
     }
     for (locks, page) in &pages {

@@ -7,3 +7,4 @@ mod monitoring;
 mod one_result;
 mod pictures;
 mod store;
+mod suites;

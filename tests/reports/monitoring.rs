@@ -99,7 +99,7 @@ fn the_page_goes_up_to_ten_thousand_clients() {
     project.write("few.toml", scenario);
     project.run("run few.toml --contention page").expect(0, &[]);
     let page = project.read("page");
-    assert!(page.contains("acquires of 1 client."), "{page}");
+    assert!(page.contains("succeed with up to 1 client;"), "{page}");
     assert!(page.contains("<td>9\u{202f}999</td>"), "all others wait when the last one asks: {page}");
     project.run("run classics --contention page").expect(254, &["needs one scenario"]);
 }

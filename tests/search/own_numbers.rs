@@ -87,7 +87,7 @@ fn the_clean_ups_for_a_silent_server_do_not_pile_up() {
 fn a_slow_acquire_does_not_count_as_time_for_a_renewal() {
     let text = "lock = 'redis-failover'\nsettings = { ttl = '15s', renew = '3750ms' }\nclients.count = 1\n\
                 network.latency = '30ms'\ndisk.sync = '200us'\nworkload = { hold = '20s', think = '0s', per-owner = 1 }\n\
-                [[fault]]\nat-point = { kind = 'send', message = 'extend' }\npause = { who = 'holder', hold = '7100ms' }";
+                [[fault]]\nat-point = { kind = 'send', message = 'extend' }\npause = { who = 'holder', hold = '7100ms' }\n[floor]\njobs-per-second = 0";
     project(text).run("run s.toml").expect(0, &[]);
 }
 

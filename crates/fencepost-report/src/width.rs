@@ -68,11 +68,13 @@ pub(crate) fn hanging(text: &str, indent: usize) -> String {
     lines
 }
 
-/// Splits text at spaces, except for those inside backticks.
+/// Splits text at spaces, except for those inside backticks or inside a number such as `10 000`.
 fn pieces(text: &str) -> Vec<String> {
     let (mut pieces, mut is_code) = (Vec::<String>::new(), false);
     for word in text.split_whitespace() {
-        match pieces.last_mut().filter(|_| is_code) {
+        let is_digit_group = word.chars().take_while(char::is_ascii_digit).count() == 3;
+        let continues_number = |last: &str| is_digit_group && last.ends_with(|it: char| it.is_ascii_digit());
+        match pieces.last_mut().filter(|last| is_code || continues_number(last)) {
             Some(last) => {
                 last.push(' ');
                 last.push_str(word);
@@ -104,6 +106,11 @@ mod tests {
         assert!(text.lines().skip(1).all(|line| line.starts_with("     word")), "{text}");
         let long = "x".repeat(200);
         assert_eq!(wrapped("", "", &long, 80), format!("{long}\n"), "a word is never cut");
+    }
+
+    #[test]
+    fn a_number_stays_in_one_line() {
+        assert_eq!(wrapped("", "", "with 10 000 clients", 8), "with\n10 000\nclients\n");
     }
 
     #[test]

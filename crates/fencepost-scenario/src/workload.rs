@@ -4,7 +4,7 @@ use crate::section::{Section, Word};
 use crate::words::TRANSPORTS;
 use crate::world::set;
 use crate::{Diagnostics, Variant, Vocabulary, keys, variants, words};
-use fencepost_model::WorkloadPlan;
+use fencepost_model::{Span, WorkloadPlan};
 
 const MAX_LOCKS: usize = 1_000;
 
@@ -73,6 +73,10 @@ fn with_overrides(
     set(&mut workload.think, section.distribution("think", errors));
     workload.per_owner = section.count("per-owner", errors).map(|count| count as u32).or(workload.per_owner);
     set(&mut workload.patience, section.span("patience", errors));
+    let is_too_short = workload.patience > Span::ZERO && workload.patience < Span::from_millis(1);
+    if let Some(value) = section.get("patience").filter(|_| is_too_short) {
+        errors.add_out_of_range(value.span(), "patience", "too short", "0s for a try-lock, or at least 1ms");
+    }
     set(&mut workload.resource_timeout, section.span("resource-timeout", errors));
     set(&mut workload.obeys_deadline, section.flag("obeys-deadline", errors));
     workload.extend_every = section.span("extend-every", errors).or(workload.extend_every);

@@ -29,7 +29,7 @@ pub fn run(root: &Path) -> TaskOutcome {
 
 /// Writes the answers of `compare` for the four locks and for all libraries to `reports/gallery`. The first also gets a
 /// summary, a decision record and the search for planted bugs.
-/// The last page has real systems beside their models.
+/// One more page has the suite that a team copies, and the last has real systems beside their models.
 fn write_pages(root: &Path) -> io::Result<()> {
     // The pages name this folder in their commands, so its path is relative.
     let folder = Path::new("target/gallery");
@@ -52,6 +52,16 @@ fn write_pages(root: &Path) -> io::Result<()> {
     let stored = folder.join("libraries").display().to_string();
     let presets = listed(&program, "presets")?.join(",");
     fencepost(&["compare", &presets, "--out", &stored, "--html", "reports/gallery/comparison.html"])?;
+    let stored = folder.join("team").display().to_string();
+    fencepost(&[
+        "run",
+        "scenarios/team",
+        "--grid",
+        "--out",
+        &stored,
+        "--html",
+        "reports/gallery/suite.html",
+    ])?;
     let stored = folder.join("systems").display().to_string();
     // The scenarios name their system files relative to `real`.
     let mut run_systems = Command::new(&program);

@@ -17,8 +17,11 @@ const REPORTS: [(&str, &str); 5] = [
     ("new-bugs", "New bugs"),
 ];
 /// The further pages of the gallery.
-const GALLERY: [(&str, &str); 2] =
-    [("comparison.html", "Simulated libraries"), ("systems.html", "Real systems")];
+const GALLERY: [(&str, &str); 3] = [
+    ("comparison.html", "Simulated libraries"),
+    ("suite.html", "A team's suite"),
+    ("systems.html", "Real systems"),
+];
 const START: &str = "<nav id=\"reports\"";
 const END: &str = "</nav>";
 const STYLE: &str = "#reports{display:flex;flex-wrap:wrap;justify-content:center;gap:0 1.2rem;margin:0;padding:.4rem 1rem;\

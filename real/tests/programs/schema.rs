@@ -39,7 +39,9 @@ fn every_shipped_scenario_fits() {
     let validator = shipped_validator();
     let entries = WalkDir::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../scenarios")).into_iter();
     let paths = entries.map(|entry| entry.unwrap().into_path());
-    let scenarios = Vec::from_iter(paths.filter(|path| path.extension().is_some_and(|end| end == "toml")));
+    let files = paths.filter(|path| path.extension().is_some_and(|end| end == "toml"));
+    // A file of designs is a job file.
+    let scenarios = Vec::from_iter(files.filter(|path| !path.ends_with("designs.toml")));
     assert!(!scenarios.is_empty());
     for path in scenarios {
         let text = std::fs::read_to_string(&path).unwrap();

@@ -144,6 +144,10 @@ fn values(path: &str) -> [&'static str; 2] {
             _,
             "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth" | "effort" | "seed",
         ) => ["1", "2"],
+        (_, "crowds-up-to") => ["", "5"],
+        (_, "jobs-per-second") => ["", "1000"],
+        ("variant.it.floor", _) => ["", "{ outage = '1ms' }"],
+        ("floor.outage" | "floor.wait", _) => ["", "'1ms'"],
         (_, "format") => ["2", "3"],
         (_, "title" | "about" | "cure") => ["'one'", "'another'"],
         (_, "lock") => ["'redis'", "'redlock'"],
@@ -200,7 +204,8 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
             &scenario.cure,
             scenario.expect.unasked_of(&scenario.variants[0]),
             scenario.expect.may_violate("it", "keeps-serving"),
-            scenario.expect.accepted_margin
+            scenario.expect.accepted_margin,
+            scenario.largest_crowd
         )
     );
     if file.contains_key("search") {
@@ -216,6 +221,7 @@ fn outcome(file: &Table) -> (String, Vec<String>) {
         assert_eq!(row.tally.first_crash, None, "{text}");
         result +=
             &format!("{:?}", (row.declared, row.tally.runs, row.tally.digest, &row.opinions, &row.sights));
+        result += &format!("{:?}", row.shortfalls);
         named.extend(row.unused.iter().map(|unused| unused.key.clone()));
     });
     (result, named)

@@ -235,10 +235,8 @@ fn the_page_is_self_contained() {
 #[test]
 fn every_section_is_there_and_every_link_leads_somewhere() {
     let page = whole_page();
-    // Skip the sections `edge`, `patterns` and `detection`, for which the synthetic run has no data.
-    for (anchor, _) in
-        super::sections().filter(|(anchor, _)| !["edge", "patterns", "detection"].contains(anchor))
-    {
+    let without_data = ["edge", "questions", "floors", "crowds", "detection"];
+    for (anchor, _) in super::sections().filter(|(anchor, _)| !without_data.contains(anchor)) {
         assert!(page.contains(&format!("<div id=\"{anchor}\">")), "{anchor}");
     }
     let links = page.split("href=\"#").skip(1).filter_map(|rest| rest.split('"').next());

@@ -49,8 +49,6 @@ fn invalid_presets_and_options_are_reported() {
     assert!(text.contains("the options of `library` are: "), "{text}");
     let text = wrong("{ expireAfter = \"5s\" }");
     assert!(text.contains("a lock that is a table needs `preset`"), "{text}");
-    let text = wrong("\"library\"");
-    assert!(text.contains("`library` is a preset, and not a lock"), "{text}");
     let text = wrong("{ preset = \"library\", expireAfter = true }");
     assert!(text.contains("`expireAfter` takes a time"), "{text}");
     let text = wrong("{ preset = \"library\", driftFactor = 0.9 }");

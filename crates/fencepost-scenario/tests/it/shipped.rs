@@ -25,7 +25,8 @@ pub fn shipped() -> Vec<File> {
         path: path.display().to_string(),
         text: std::fs::read_to_string(&path).expect("the file can be read"),
     };
-    files(&root).into_iter().map(read).collect()
+    let is_job_file = |path: &PathBuf| path.ends_with("designs.toml");
+    files(&root).into_iter().filter(|path| !is_job_file(path)).map(read).collect()
 }
 
 #[test]

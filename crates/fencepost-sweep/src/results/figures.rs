@@ -112,7 +112,10 @@ impl FigureTally {
             let value = self.value(figure).filter(|value| figure.is_worse(*value, floor.limit))?;
             let status =
                 if figure.is_time() { RowStatus::Unexpected } else { if_complete(RowStatus::Unexpected) };
-            let sentence = figure.shortfall(figure.rounded(value), floor.limit);
+            let rounded = figure.rounded(value);
+            let looks_equal = rounded == figure.rounded(floor.limit);
+            let shown = if looks_equal { figure.written(value) } else { rounded };
+            let sentence = figure.shortfall(shown, floor.limit);
             Some(Shortfall { figure, status, floor: Some(floor), sentence, seed: seed(figure) })
         };
         let no_job = (required.needs_job && self.has_no_job() && !is_stalled).then(|| Shortfall {
