@@ -37,6 +37,8 @@ mod locks;
 #[cfg(feature = "simulator")]
 pub mod presets;
 mod shared;
+#[cfg(feature = "simulator")]
+pub mod store;
 pub mod stores;
 #[cfg(feature = "simulator")]
 pub mod workloads;

@@ -1,6 +1,8 @@
 //! A `fencepost` binary with deliberately misbehaving locks, built as a lock's author would build it. Some of
 //! them crash or hang their process.
 
+mod on_store;
+
 use fencepost::lock::{
     AcquireRequest, Acquired, AnyLock, Env, ErasedLock, Extended, Grant, Lease, Lock, Released,
 };
@@ -124,6 +126,9 @@ fn mine() -> impl SimSystem {
 }
 
 fn main() -> ExitCode {
+    if std::env::var_os("ON_STORE").is_some() {
+        return fencepost::run_cli(on_store::with_locks(fencepost::catalogue()));
+    }
     let planted = [
         ("nothing", Planted::Nothing),
         ("panics", Planted::Panics),

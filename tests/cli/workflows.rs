@@ -172,7 +172,7 @@ fn a_workflow_tests_a_lock_in_rust() {
     CommandOutput::of(&mut command_in(&repository, BINARY, "new workflow lock"))
         .expect(0, &["Next   cargo test"]);
     let script = format!(
-        "case \"$*\" in test | 'test --no-run' | 'build --release' | 'run --release -- verify '*) ;; *) exit 1 ;; esac && {} tree --offline",
+        "case \"$*\" in test | 'test --no-run' | 'build --release' | 'run --release -- verify '* | 'run --release -- run scenarios '*) ;; *'-- list jobs') exit 0 ;; *) exit 1 ;; esac && {} tree --offline",
         real_cargo()
     );
     write_script(&project, "bin/cargo", &script);

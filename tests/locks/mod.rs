@@ -4,6 +4,7 @@ mod between_faults;
 mod claims;
 mod comparison;
 pub mod crashing_locks;
+mod on_store;
 mod operations;
 mod outside_provider;
 mod own_locks;

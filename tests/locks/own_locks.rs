@@ -123,7 +123,7 @@ fn long_sweep_in_the_project_of_the_template_without_madsim() {
     assert!(tests.contains("test result: ok. 2 passed"), "{tests}");
     let run = |args: &str| cargo(&mine, &format!("run --offline --release --quiet -- {args}"));
     let compared = run("compare --seeds 2");
-    assert!(compared.starts_with("No difference"), "{compared}");
+    assert!(compared.contains("\nNo difference"), "{compared}");
     let locks = run("list locks");
     let is_mine = |line: &str| line.starts_with("  mine ") && line.ends_with("your own lock on one Redis");
     assert!(locks.lines().any(is_mine), "{locks}");

@@ -54,6 +54,17 @@ fn it_is_blamed_for_an_empty_disk_only_if_it_says_that_it_tolerates_one() {
     );
 }
 
+/// A vote for an attempt that has been given up would block its server for a whole lease.
+#[test]
+fn it_has_no_outage_without_a_fault() {
+    let text = "length = '30s'\nsettings.ttl = '10s'\nclients.count = 3\nworkload.hold = { min = '1ms', max = '500ms' }";
+    let trial = Trial::of(system(), text);
+    for seed in 0..5 {
+        let outage = trial.run(seed, false).judgement.longest_outage;
+        assert!(outage < fencepost::model::Span::from_secs(2), "{outage} with seed {seed}");
+    }
+}
+
 #[test]
 fn its_runs_repeat_on_any_thread() {
     let faults = "[[fault]]\nevery = '700ms'\npower-cut = { who = 'minority', restart-after = '100ms' }\n\
@@ -94,7 +105,7 @@ fn long_sweep_the_guide_from_the_template_to_the_regression() {
             .envs(flags.map(|it| ("RUSTFLAGS", it)));
         CommandOutput::of(cargo.env("CARGO_TARGET_DIR", project.path("target")))
     };
-    cargo("test --offline", None).expect(0, &["1 passed"]);
+    cargo("test --offline", None).expect(0, &["2 passed"]);
     let sound = project.read("mine/src/server.rs");
     project.write(
         "mine/src/server.rs",

@@ -6,6 +6,7 @@
 //! | --- | --- |
 //! | `request.rs`, `rows.rs`, `file_rows.rs` | the question: a job and its locks, from the command line or a job file |
 //! | `kind.rs`, `fix.rs`, `misfit.rs` | the kinds of job, each with its harm, its fixes, and the locks that cannot do it |
+//! | `bugs.rs` | the search for the bugs of a user's own lock |
 //! | `scenarios/` | the only writer of a job's scenarios |
 //! | `margins/` | the faults that a lock tolerates |
 //! | `headroom_search/` | the search around the faults that a user has measured, or has floors for |
@@ -16,6 +17,7 @@
 //! | `guard/` | floors and baselines |
 
 mod answer;
+mod bugs;
 mod changes;
 mod file_rows;
 mod fix;
@@ -40,6 +42,7 @@ pub use answer::choice::{Choice, Objection, is_for_production};
 pub use answer::headroom::FaultHeadroom;
 pub use answer::picks::{Pick, Picks, Rule};
 pub use answer::{JobAnswer, RowAnswer};
+pub use bugs::{BugSearch, LockBug};
 pub use fix::Fix;
 pub use kind::JobKind;
 pub use lock_facts::{AcquireCost, LockFacts, ServerLoss, Tokens};
@@ -84,11 +87,23 @@ pub fn answer(
     bench: Workbench<'_>,
     on_event: &(dyn Fn(JobEvent<'_>) + Sync),
 ) -> Result<JobAnswer, ReplayError> {
+    let bug_searches = search_for_bugs(request, bench)?;
+    let mut catalogue = bench.catalogue.clone();
+    bug_searches.iter().filter(|it| it.is_halted).for_each(|it| catalogue.halt(&it.lock));
+    let bench = Workbench { catalogue: &catalogue, ..bench };
+    let watched = bench.watched_catalogue();
+
     let on_run = |event: &RunEvent| on_event(JobEvent::RandomRuns(event));
     let on_search = |done, of| on_event(JobEvent::Searches { done, of });
-    let job =
-        SearchedJob::search(&request.rows, &request.rows_with_two_holders(), bench, &on_run, &on_search)?;
-    let mut answer = JobAnswer::of_table(request, &job);
+    let job = SearchedJob::search(
+        &request.rows,
+        &request.rows_with_two_holders(),
+        bench,
+        &watched,
+        &on_run,
+        &on_search,
+    )?;
+    let mut answer = JobAnswer { bug_searches, ..JobAnswer::of_table(request, &job) };
     if answer.compares_locks {
         answer.add_facts(&job);
     }
@@ -103,8 +118,30 @@ pub fn answer(
     }
     if wanted > Wanted::Table {
         answer.add_further_runs(&job, wanted, &|done, of| on_event(JobEvent::FurtherRuns { done, of }));
+        answer.add_bugs_of_mixed_faults(&job, bench.store.folder())?;
         answer.choose(&job.table);
     }
     bench.store.store_answer(&answer)?;
     Ok(answer)
+}
+
+/// Searches each lock of the user's, with the settings of its first row.
+fn search_for_bugs(request: &Request, bench: Workbench<'_>) -> Result<Vec<BugSearch>, ReplayError> {
+    let watched = bench.watched_catalogue();
+    let what_if = WhatIf { catalogue: &watched, runtime: bench.options.runtime, stop: bench.stop };
+    let mut all: Vec<BugSearch> = Vec::new();
+    for row in &request.rows {
+        let lock = row.lock.descriptor.name;
+        let is_fatal = bench.fatal_plans.iter().any(|plan| plan.variant.lock == lock);
+        if (watched.is_external(lock) || is_fatal) && all.iter().all(|it| it.lock != lock) {
+            all.push(BugSearch::of(
+                what_if,
+                row,
+                bench.fatal_plans,
+                bench.options.threads(),
+                bench.store.folder(),
+            )?);
+        }
+    }
+    Ok(all)
 }

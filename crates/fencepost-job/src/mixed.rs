@@ -1,5 +1,6 @@
 //! Runs a lock under mixed faults, as `verify` draws them. The grid has only one kind of fault at a time.
 
+use crate::bugs::FoundBug;
 use crate::kind::JobKind;
 use crate::margins::what_if::WhatIf;
 use crate::rows::{JobRow, USUAL_WORKLOAD};
@@ -27,6 +28,9 @@ pub struct MixedFaults {
     pub objection: Option<String>,
     /// Whether the lock has broken one of its own promises, with or without damage.
     pub has_bug: bool,
+    /// The run that shows it; `None` unless the lock is the user's own.
+    #[serde(skip)]
+    pub(crate) found: Option<FoundBug>,
 }
 
 impl MixedFaults {
@@ -42,7 +46,10 @@ impl MixedFaults {
         subject.job = Job { work, workload: (!is_usual).then(|| row.workload()), ..row.job };
         let limits =
             SearchLimits { effort: Effort::times(EFFORT).ok(), partition: None, jobs: NonZero::new(1) };
-        let tally = Verifier::new(catalogue, &subject, runtime).search(limits, &|_, _| stop.is_raised());
+        let verifier = Verifier::new(catalogue, &subject, runtime);
+        let tally = verifier.search(limits, &|_, _| stop.is_raised());
+        let own_tally = tally.as_ref().ok().filter(|_| catalogue.is_external(lock.descriptor.name));
+        let found = own_tally.and_then(|tally| FoundBug::worst(&verifier, tally, stop).ok()?);
         let objection = match &tally {
             Err(message) => Some(format!("met a bug in fencepost: {message}")),
             Ok(tally) if tally.has_damage() => Some("damaged the data".to_owned()),
@@ -52,11 +59,18 @@ impl MixedFaults {
             Ok(_) => None,
         };
         let (runs, has_bug) = tally.map_or((0, false), |it| (it.coverage.runs, it.broken_count() > 0));
-        (!stop.is_raised()).then_some(MixedFaults { runs, lease: lock.lease(), work, objection, has_bug })
+        (!stop.is_raised()).then_some(MixedFaults {
+            runs,
+            lease: lock.lease(),
+            work,
+            objection,
+            has_bug,
+            found,
+        })
     }
 }
 
-fn with_short_lease(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
+pub(crate) fn with_short_lease(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
     lock.lease().filter(|lease| *lease > LONGEST_LEASE)?;
     let renewal = Span(LONGEST_LEASE.0 / 3);
     let renewed = |lock: Variant| {

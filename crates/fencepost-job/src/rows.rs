@@ -3,8 +3,9 @@
 use crate::fix::Fix;
 use crate::kind::JobKind;
 use crate::missing::{is_set_to, span_of};
+use crate::scenarios::times::USUAL_LEASE;
 use fencepost_model::{Gate, Span, UseCase};
-use fencepost_scenario::{JOB_WORKLOADS, Job, Variant};
+use fencepost_scenario::{Adjustment, JOB_WORKLOADS, Job, Variant};
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
 
@@ -21,24 +22,35 @@ pub struct JobRow {
     pub fixes: Vec<Fix>,
 }
 
-/// Finds the locks that these words name, each once.
+/// Finds the locks that these words name, each once. A service has no usual lease, so it takes that of the first other lock.
 pub fn named_variants(
     catalogue: &Catalogue,
     index: &ScenarioIndex,
     names: &[&str],
 ) -> Result<Vec<Variant>, Refused> {
     let vocabulary = catalogue.vocabulary();
-    let mut locks: Vec<Variant> = Vec::new();
+    let (mut locks, mut without_lease): (Vec<Variant>, _) = (Vec::new(), Vec::new());
     for name in names {
         for (_, lock) in named_locks::resolve(catalogue, index, name)?.variants() {
             match locks.iter().find(|known| known.name == lock.name) {
-                None => locks.push(lock.clone()),
+                None => {
+                    let is_bare_service = lock.kind.is_service() && lock.name == *name;
+                    without_lease.extend(is_bare_service.then_some(locks.len()));
+                    locks.push(lock.clone());
+                }
                 Some(known) if known.keys(&vocabulary) == lock.keys(&vocabulary) => {}
                 Some(_) => {
                     let message = format!("two different locks are called `{}`", lock.name);
                     return Err(Refused::bad(message, "rename the variant in its file"));
                 }
             }
+        }
+    }
+    let others = locks.iter().enumerate().filter(|(index, _)| !without_lease.contains(index));
+    let lease = others.filter_map(|(_, lock)| lock.lease()).next().unwrap_or(USUAL_LEASE);
+    for index in without_lease {
+        if let Some(adjusted) = locks[index].adjusted(Adjustment::Lease(lease), &vocabulary) {
+            locks[index] = adjusted;
         }
     }
     Ok(locks)
@@ -96,12 +108,6 @@ impl JobRow {
             lock.settings.set("data", "here".into());
         }
         lock
-    }
-
-    /// Whether the lock can be run beyond its table. Nothing supervises those runs, and a user's own code may end the
-    /// process. A real system would take minutes.
-    pub fn is_shipped_model(&self, catalogue: &Catalogue) -> bool {
-        !self.lock.kind.is_real() && catalogue.is_shipped(self.lock.descriptor.name)
     }
 }
 

@@ -6,6 +6,7 @@
 
 mod assumption_cure;
 mod assumption_text;
+mod bugs;
 pub mod ci;
 mod comparison;
 pub mod crowds;

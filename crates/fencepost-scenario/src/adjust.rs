@@ -60,15 +60,18 @@ impl Variant {
         }
     }
 
-    /// The time between two renewals in the background; `None` if the data sheet states none.
+    /// The time between two renewals; `None` if there are none. The holder of a service makes them with `extend`.
     pub fn renewal(&self) -> Option<Span> {
+        if self.kind.is_service() {
+            return self.time("renew");
+        }
         let longest = self.features().service_level?.renewal?;
         Some(self.time("renew").map_or(longest, |renew| renew.min(longest)))
     }
 
     /// The interval to show beside [`lease`](Variant::lease). It is longer than `renewal` if the lock has a second timer.
     pub fn configured_renewal(&self) -> Option<Span> {
-        self.features().service_level?.configured_renewal.or(self.renewal())
+        self.features().service_level.and_then(|level| level.configured_renewal).or(self.renewal())
     }
 
     /// The number of servers that keep the lock's data.

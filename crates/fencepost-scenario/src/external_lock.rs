@@ -11,7 +11,7 @@ use fencepost_model::{Gate, Settings};
 ///
 /// Unspecified settings, such as the lease, are copied from the variant named in `like`. Without `like`, they
 /// are copied if all defect-free variants agree on them. Settings that the lock does not have are ignored.
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ExternalLock {
     /// The name of the new variant; the second part of its case ids.
     pub name: String,

@@ -102,7 +102,9 @@ impl Variant {
     /// variant.
     pub(crate) fn workload(&self, of_file: &WorkloadPlan) -> WorkloadPlan {
         let workload = self.own_workload.as_ref().unwrap_or(of_file);
-        WorkloadPlan { commit: self.commit, provider: self.provider, ..workload.clone() }
+        let extend_every =
+            workload.extend_every.or_else(|| self.kind.is_service().then(|| self.renewal())?);
+        WorkloadPlan { commit: self.commit, provider: self.provider, extend_every, ..workload.clone() }
     }
 
     pub(crate) fn machines(&self) -> Vec<MachineSpec> {

@@ -22,6 +22,7 @@ mod described;
 mod draws;
 mod exchange;
 mod fault;
+mod halted;
 mod heartbeat;
 mod interruption;
 mod invariant;
@@ -50,6 +51,9 @@ mod system;
 mod topology;
 mod waker;
 mod world;
+
+pub use halted::Halted;
+pub use ordinary::{EVENT_FILE, has_hidden_printing};
 
 pub use branches::{Branch, run_branches};
 pub use buffers::RunBuffers;

@@ -1,4 +1,5 @@
-//! Replaces the functions of glibc through which a clock or a random number would enter a run unseen.
+//! Replaces the functions of glibc through which a clock or a random number would enter a run unseen, or text
+//! would leave it.
 
 use std::ffi::{CStr, c_void};
 use std::mem::transmute;
@@ -33,6 +34,28 @@ unsafe extern "C" fn syscall(
             libc::SYS_getrandom => libc::getrandom(a as *mut c_void, b, c as u32) as libc::c_long,
             _ => transmute::<*mut c_void, Syscall>(original(c"syscall", &ORIGINAL))(number, a, b, c, d, e, f),
         }
+    }
+}
+
+/// Keeps what code under test prints from the terminal, and saves the system call with which tokio wakes itself for
+/// each new timer. A simulated runtime never really sleeps.
+#[cfg(madsim)]
+#[unsafe(no_mangle)]
+unsafe extern "C" fn write(file: libc::c_int, bytes: *const c_void, count: usize) -> isize {
+    unsafe extern "C" {
+        /// glibc's `write` under its other name.
+        fn __write(file: libc::c_int, bytes: *const c_void, count: usize) -> isize;
+    }
+    let is_standard = [libc::STDOUT_FILENO, libc::STDERR_FILENO].contains(&file);
+    let is_printed = is_standard && count > 0 && crate::panics::is_under_test();
+    // SAFETY: the caller has `count` bytes at this address.
+    let is_taken = is_printed
+        && crate::ordinary::printed::take(unsafe { std::slice::from_raw_parts(bytes.cast(), count) });
+    // SAFETY: the arguments are those of the caller.
+    if is_taken || crate::EVENT_FILE.get() == Some(file) {
+        count as isize
+    } else {
+        unsafe { __write(file, bytes, count) }
     }
 }
 

@@ -32,11 +32,16 @@ thread_local! {
     static RUNNING: Cell<Running> = const { Cell::new(Running::Simulator) };
     /// The place and the message of the first panic in the last call of code under test that had one.
     static PANIC: RefCell<String> = const { RefCell::new(String::new()) };
+    /// Whether another simulator has panicked, because code under test called it.
+    pub(crate) static HAS_CALLED_OTHER_SIMULATOR: Cell<bool> = const { Cell::new(false) };
 }
 
 /// Parts of the messages with which tokio panics outside its runtime.
 const WITHOUT_TOKIO: [&str; 2] =
     ["must be called from the context of a Tokio", "`spawn_local` called from outside"];
+
+/// The beginnings of the folders of other simulators. turmoil finds its world through `scoped-tls`.
+const OTHER_SIMULATORS: [&str; 3] = ["madsim-", "turmoil-", "scoped-tls-"];
 
 /// Runs code under test. Returns a panic or a call that bypasses the simulator as a finding, and prints nothing.
 #[inline(always)]
@@ -116,6 +121,9 @@ pub(crate) fn quiet_panics() {
             } else if RUNNING.get() == Running::CodeUnderTest {
                 RUNNING.set(Running::AfterPanic);
                 Region::outside(|| PANIC.set(describe(info)));
+                if PANIC.with_borrow(|text| OTHER_SIMULATORS.iter().any(|folder| text.starts_with(folder))) {
+                    HAS_CALLED_OTHER_SIMULATOR.set(true);
+                }
             }
         }));
     });

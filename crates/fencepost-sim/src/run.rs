@@ -6,6 +6,7 @@ use crate::interruption::{INTERRUPTED, Interrupted, Interruption};
 use crate::main_loop::{StartClient, World};
 use crate::observer::{EventLog, FaultPlaceListing};
 use crate::ordinary::StdLibrary;
+use crate::panics::HAS_CALLED_OTHER_SIMULATOR;
 use crate::panics::message_of;
 use crate::result::{RunResult, make_unclear};
 use crate::runtime::Runtime;
@@ -119,6 +120,9 @@ pub fn run_on(
     resume_unwind(Box::new(error))
 }
 
+const OTHER_SIMULATOR: &str = "the lock uses the timers, tasks or network of madsim or turmoil, which nothing drives in a \
+    run. Use `env.sleep` and `env.spawn`, or in a service on tokio its own timers and `fencepost_io::net`";
+
 /// Everything that a run needs to begin.
 pub(crate) struct RunInputs<'a> {
     pub topology: &'a Topology,
@@ -148,6 +152,11 @@ fn run_at(
     let mut result = conclude(&mut shared.state.borrow_mut(), end?);
     if shared.state.borrow().is_too_long() {
         make_unclear(&mut result.judgement, &UnclearReason::TailCutShort);
+    }
+    let has_waited =
+        shared.state.borrow().std_library.as_ref().is_some_and(StdLibrary::has_waited_for_madsim);
+    if HAS_CALLED_OTHER_SIMULATOR.take() || has_waited {
+        shared.state.borrow_mut().doubt(OTHER_SIMULATOR);
     }
     let not_simulated = shared.state.borrow_mut().doubt.take().map(UnclearReason::NotSimulated);
     if let Some(reason) = not_simulated.or_else(|| inputs.real?.doubt(&result.fault_outcomes)) {
@@ -284,7 +293,7 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     );
     state.note_ignored_deployments();
     let (messages, syncs) = (state.network.delivered, state.machines.syncs_done());
-    let before_tail = state.before_tail.unwrap_or((messages, syncs));
+    let before_tail = state.before_tail.unwrap_or((state.network.delivered_data(), syncs));
     let log = std::mem::replace(&mut state.observer.log, EventLog::new(None, false));
     let (judge, history, digest, events, behaviour) = log.into_parts();
     let (fingerprint, smallest_gap) = behaviour.unwrap_or_default().into_parts();

@@ -4,7 +4,7 @@ use crate::{PlanMonitor, Refused};
 use fencepost_lock::Workload;
 use fencepost_model::{Descriptor, Preset, WorkloadSpec, lock_name, property_name};
 use fencepost_scenario::{Cure, LockList, Scenario, Vocabulary};
-use fencepost_sim::{SimEnv, SimSystem};
+use fencepost_sim::{Halted, SimEnv, SimSystem};
 use std::collections::BTreeSet;
 use std::ffi::OsStr;
 use std::path::Path;
@@ -25,14 +25,14 @@ use std::sync::Arc;
 ///
 /// Locks added after [`mark_as_shipped`](Catalogue::mark_as_shipped) are external: every scenario can run with them,
 /// although no file names them.
-#[derive(Default)]
+#[derive(Clone, Default)]
 pub struct Catalogue {
     systems: Vec<NamedSystem>,
     /// The number of built-in locks. Entries after them were added by the user.
     shipped: usize,
     /// The number of scenarios that ship. Entries after them were added by the user.
     shipped_scenarios: usize,
-    workloads: Vec<Box<dyn Workload<SimEnv>>>,
+    workloads: Vec<Arc<dyn Workload<SimEnv>>>,
     presets: Vec<Preset>,
     lock_lists: Vec<LockList>,
     scenarios: Vec<EmbeddedScenario>,
@@ -43,9 +43,10 @@ pub struct Catalogue {
     system_files: Vec<(String, &'static str)>,
 }
 
+#[derive(Clone)]
 struct NamedSystem {
     name: &'static str,
-    system: Box<dyn SimSystem>,
+    system: Arc<dyn SimSystem>,
 }
 
 /// The folder of scenarios that compare all locks.
@@ -81,7 +82,7 @@ impl Catalogue {
         // Leak the name to make it `'static`. This is harmless: a process builds one catalogue with few
         // names.
         let name = if own == name { own } else { Box::leak(name.to_owned().into_boxed_str()) };
-        self.systems.push(NamedSystem { name, system: Box::new(system) });
+        self.systems.push(NamedSystem { name, system: Arc::new(system) });
         self
     }
 
@@ -106,6 +107,14 @@ impl Catalogue {
         let name = system.descriptor().name;
         self.system_files.extend(paths.iter().map(|path| (path.clone(), name)));
         self.with(name, system)
+    }
+
+    /// Makes every run of this lock unclear, without running its code.
+    #[doc(hidden)]
+    pub fn halt(&mut self, lock: &str) {
+        for entry in self.systems.iter_mut().filter(|entry| entry.name == lock) {
+            entry.system = Arc::new(Halted(entry.system.clone()));
+        }
     }
 
     #[doc(hidden)]
@@ -145,13 +154,18 @@ impl Catalogue {
         external_locks.iter().filter(|entry| !entry.system.kind().is_real()).map(|entry| entry.name)
     }
 
+    /// Whether the lock is code of the user's that runs in the simulator.
+    pub fn is_external(&self, lock: &str) -> bool {
+        self.external_locks().any(|name| name == lock)
+    }
+
     /// Adds a workload. The first one is the default for scenarios without `workload.use`.
     ///
     /// Panics if the name is taken.
     pub fn with_workload(mut self, workload: impl Workload<SimEnv> + 'static) -> Catalogue {
         let name = workload.spec().name;
         assert!(self.workload(name).is_none(), "two workloads are called `{name}`");
-        self.workloads.push(Box::new(workload));
+        self.workloads.push(Arc::new(workload));
         self
     }
 

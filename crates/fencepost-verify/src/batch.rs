@@ -4,7 +4,7 @@ use crate::finished_run::FinishedRun;
 use crate::situation::Situation;
 use crate::tally::Tally;
 use crate::verifier::Verifier;
-use crate::world::{Dice, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind};
+use crate::world::{Dice, FIRST_SLOW_STEP, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind};
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
 use fencepost_model::{EndOfRun, Plan, Span, StopFlag};
 use fencepost_sim::{INTERRUPTED, RunResult};
@@ -13,6 +13,8 @@ use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
 pub(crate) const STEPS_PER_BATCH: u64 = 100_000;
+/// The further steps of a batch, for worlds in which one step of a call is slow.
+const STEPS_FOR_SLOW_STEPS: u64 = STEPS_PER_BATCH / 12;
 /// The steps that take about as long as drawing a world.
 const STEPS_TO_DRAW: u64 = STEPS_PER_BATCH / WORLDS_PER_BATCH;
 /// A world gets further seeds until it has used this many steps, or has had [`MAX_SEEDS`].
@@ -36,16 +38,26 @@ pub(crate) struct Batch<'a> {
 impl Batch<'_> {
     /// Fails if fencepost itself does. For a real system, a batch is one run. An interrupted batch keeps its finished runs.
     pub fn run(mut self, first_world: u64) -> Result<Tally, String> {
-        match self.run_worlds(first_world) {
+        match self.run_all(first_world) {
             Err(message) if message != INTERRUPTED => Err(message),
             _ => Ok(self.tally),
         }
     }
 
-    fn run_worlds(&mut self, first: u64) -> Result<(), String> {
+    fn run_all(&mut self, first: u64) -> Result<(), String> {
+        let is_real = self.verifier.subject.is_real();
+        let has_finding = first == 0 && !is_real && self.verifier.rehearsal()?.has_finding;
+        self.run_worlds(has_finding.then_some(REHEARSAL).into_iter().chain(first..), STEPS_PER_BATCH)?;
+        if is_real || self.tally.is_final {
+            return Ok(());
+        }
+        self.run_worlds(FIRST_SLOW_STEP + first.., self.tally.steps + STEPS_FOR_SLOW_STEPS)
+    }
+
+    /// Runs worlds until the batch has taken `most_steps`.
+    fn run_worlds(&mut self, numbers: impl Iterator<Item = u64>, most_steps: u64) -> Result<(), String> {
         let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
-        let has_finding = first == 0 && !subject.is_real() && self.verifier.rehearsal()?.has_finding;
-        for number in has_finding.then_some(REHEARSAL).into_iter().chain(first..) {
+        for number in numbers {
             let (world, before) = (self.verifier.world(number)?, self.tally.steps);
             self.tally.coverage.worlds += 1;
             self.tally.steps += STEPS_TO_DRAW;
@@ -63,7 +75,7 @@ impl Batch<'_> {
                     break;
                 }
             }
-            if self.tally.steps >= STEPS_PER_BATCH || self.tally.is_final {
+            if self.tally.steps >= most_steps || self.tally.is_final {
                 break;
             }
         }

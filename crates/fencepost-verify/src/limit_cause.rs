@@ -2,7 +2,7 @@
 
 use crate::situation::fired;
 use fencepost_explore::harm_rank;
-use fencepost_model::{Assumption, Plan, Quantity, Standing, Violation};
+use fencepost_model::{Assumption, Evidence, FaultKind, Plan, Quantity, Standing, Violation};
 use fencepost_sim::RunResult;
 use fencepost_sweep::Harm;
 
@@ -47,7 +47,17 @@ impl LimitCause {
             Standing::Outside(all) => {
                 all.iter().map(|it| (LimitCause::Exceeded(it.assumption), rank(Some(it.measured)))).collect()
             }
+            // Without a data sheet, no checker has measured this assumption.
+            _ if is_own_duplicate(violation, plan, run) => {
+                vec![(LimitCause::Exceeded(Assumption::NoLossOrDuplicate), rank(None))]
+            }
             _ => vec![(LimitCause::NotPromised(harm), rank(None))],
         }
     }
+}
+
+/// Whether a holder's write was lost to its own copy, which the network has made.
+fn is_own_duplicate(violation: &Violation, plan: &Plan, run: &RunResult) -> bool {
+    let is_own = matches!(violation.evidence, Evidence::LostUpdate { first_tenure, second_tenure, .. } if first_tenure == second_tenure);
+    is_own && fired(plan, run).any(|fault| fault.kind() == FaultKind::Duplicate)
 }

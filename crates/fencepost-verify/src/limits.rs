@@ -5,7 +5,7 @@ use crate::situation::with_fired_faults;
 use crate::tally::{Example, Tally};
 use crate::verifier::Verifier;
 use fencepost_explore::{ScenarioDraft, harm_rank};
-use fencepost_model::{Exceeded, Plan, Standing, StopFlag};
+use fencepost_model::{Assumption, Exceeded, Plan, Quantity, Standing, StopFlag};
 use fencepost_scenario::parse;
 use fencepost_sim::RunResult;
 use fencepost_sweep::{Replayed, RowStatus};
@@ -85,6 +85,12 @@ impl Verifier<'_> {
             Some(Standing::Outside(all)) => {
                 all.iter().find(|it| LimitCause::Exceeded(it.assumption) == cause).cloned()
             }
+            _ if cause == LimitCause::Exceeded(Assumption::NoLossOrDuplicate) => Some(Exceeded {
+                assumption: Assumption::NoLossOrDuplicate,
+                measured: Quantity::Times(1),
+                limit: Quantity::Times(0),
+                by: "the holder".to_owned(),
+            }),
             _ => None,
         };
         Limit { property: signature.property, exceeded, plan: small, text, story: None }

@@ -5,7 +5,7 @@ use crate::coverage::Coverage;
 use crate::finding_name::is_covered;
 use crate::limit_cause::{ExampleRank, LimitCause};
 use fencepost_explore::ViolationSignature;
-use fencepost_model::property_name::{COMPLETE, is_operation_property};
+use fencepost_model::property_name::{COMPLETE, WELL_BEHAVED, is_operation_property};
 use fencepost_model::{Assumption, Plan, Roster, UnclearReason, Violation};
 use fencepost_sim::RunResult;
 use std::collections::BTreeMap;
@@ -47,6 +47,11 @@ pub(crate) struct Example {
 impl Tally {
     pub fn broken_count(&self) -> usize {
         self.examples.len()
+    }
+
+    /// Whether the lock panics, spins or floods the network, so that each further run would be lost or slow.
+    pub fn has_runaway_code(&self) -> bool {
+        self.is_final && self.examples.contains_key(WELL_BEHAVED)
     }
 
     /// Whether a second holder has damaged the stored data. A holder's own write that arrives twice is not about the lock.

@@ -1,7 +1,7 @@
 //! The things that every step of a verification needs.
 
 use crate::subject::Subject;
-use crate::world::{self, FIRST_ROUTINE, REHEARSAL, Rehearsal, Routine, World};
+use crate::world::{self, FIRST_ROUTINE, FIRST_SLOW_STEP, REHEARSAL, Rehearsal, Routine, World};
 use fencepost_model::{Plan, Span};
 use fencepost_scenario::{SCENARIO_FORMAT, Scenario, Vocabulary, parse};
 use fencepost_sim::Runtime;
@@ -48,6 +48,7 @@ impl<'a> Verifier<'a> {
             Some((routine, 0)) => routine.name.to_owned(),
             Some((routine, round)) => format!("{}-{round}", routine.name),
             None if world == REHEARSAL => "rehearsal".to_owned(),
+            None if world >= FIRST_SLOW_STEP => format!("slow-step-{}", world - FIRST_SLOW_STEP),
             None => format!("world-{world}"),
         })
     }

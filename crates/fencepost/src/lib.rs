@@ -35,6 +35,8 @@
 //! [`redlock::system`], [`redis_failover::system`], [`paxos::system`] or [`raft::system`]. The
 //! simulated Redis runs your commands and Lua scripts: see [`stores::kv::Command`].
 //!
+//! **A lock that is only a client** of S3, MongoDB or a table runs on [`store::service`].
+//!
 //! **Write your own servers**: as handlers in a [`sim::Service`], as a state machine for [`raft::service`], or on
 //! tokio with the crate `fencepost-io`.
 //!
@@ -79,7 +81,7 @@ mod trial;
 mod typed_command;
 
 pub use fencepost_catalogue::{
-    catalogue, consul, etcd, paxos, quorum, raft, redis, redis_failover, redlock, stores, zookeeper,
+    catalogue, consul, etcd, paxos, quorum, raft, redis, redis_failover, redlock, store, stores, zookeeper,
 };
 pub use fencepost_explore::{
     ComparedLocks, LockComparison, LockDifference, Shrunk, ViolationSignature, replay, shrink, shrink_found,
@@ -147,6 +149,7 @@ fn run_supervised(catalogue: Catalogue, command: &Command) -> ExitCode {
         return exit.into();
     }
     let ended = match command {
+        Command::Compare(_) if catalogue.external_locks().next().is_some() => supervise(WorkKind::Answer),
         Command::Run(_) | Command::Compare(_) => supervise(WorkKind::Sweep),
         Command::Replay(args) if !args.plan => supervise(WorkKind::OneRun),
         command if edits_plans(command) => supervise(WorkKind::EditedPlans),
@@ -202,5 +205,12 @@ fn dispatch(catalogue: Catalogue, command: &Command, supervision: &Supervision) 
     } else {
         catalogue
     };
-    command::execute(catalogue, command, supervision).unwrap_or_else(|error| command::report_error(&error))
+    let exit = command::execute(catalogue, command, supervision)
+        .unwrap_or_else(|error| command::report_error(&error));
+    if fencepost_sim::has_hidden_printing() {
+        print_stderr(
+            "note: the lock has printed text. `fencepost replay CASE --log` shows that of one run\n",
+        );
+    }
+    exit
 }

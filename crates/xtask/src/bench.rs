@@ -44,6 +44,8 @@ pub enum Measurement {
     Verify,
     /// The time that Chromium takes to open the page of a long run, and to take a step
     Page,
+    /// One lock protocol on fencepost, beside madsim and turmoil
+    Peers,
 }
 
 const PACKAGE: &str = "fencepost-catalogue";
@@ -84,6 +86,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Grid => (part, TaskOutcome::of_misses(crate::bench_grid::misses(root))),
         Measurement::Verify => (part, TaskOutcome::of_misses(crate::bench_verify::misses(root))),
         Measurement::Page => (part, crate::bench_page::run(root)),
+        Measurement::Peers => (part, TaskOutcome::of_misses(crate::bench_peers::misses(root))),
         Measurement::Start => (part, crate::bench_start::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };

@@ -11,6 +11,7 @@ mod bench_grid;
 mod bench_leases;
 mod bench_library;
 mod bench_page;
+mod bench_peers;
 mod bench_searches;
 mod bench_size;
 mod bench_start;

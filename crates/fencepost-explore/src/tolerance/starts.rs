@@ -75,6 +75,12 @@ impl Step {
         is_sent && self.actor == Actor::Holder
     }
 
+    /// Whether the holder is about to send a request of its release.
+    pub fn is_in_release(&self) -> bool {
+        (self.phase, self.actor) == (Phase::Releasing, Actor::Holder)
+            && matches!(self.action, Action::Point(PointKind::Send, _))
+    }
+
     /// Whether a request or an answer of the holder is about to leave or to arrive.
     pub fn has_message(&self) -> bool {
         self.actor == Actor::Holder

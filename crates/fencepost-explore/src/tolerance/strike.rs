@@ -17,7 +17,9 @@ pub(super) fn strike(
     sizes: Sizes,
 ) -> Candidate {
     let (_, most) = fault.range(sizes);
-    let client = runner.faults.axis.map(|_| tenure.client.as_str());
+    // Once its release has begun, `holder` no longer means this client.
+    let client =
+        (tenure.shape.is_only_release || runner.faults.axis.is_some()).then_some(tenure.client.as_str());
     let mut placed = start.place(fault.against(&tenure.client, &tenure.world.plan), client);
     placed.name = origin(&placed).to_string();
     let kind = placed.what.kind();

@@ -48,6 +48,8 @@ pub(super) struct Shape {
     pub has_queued: bool,
     /// Whether a fault names its holder.
     pub is_named: bool,
+    /// Whether it has only the starts at the messages of its release.
+    pub is_only_release: bool,
 }
 
 impl Tenure {
@@ -89,6 +91,7 @@ impl Tenure {
                 is_later: false,
                 has_queued: false,
                 is_named,
+                is_only_release: false,
             },
             left: expires.since(turn.released).0 / (lease.0 / 100).max(1),
         }
@@ -96,7 +99,7 @@ impl Tenure {
 
     /// Otherwise it has only those near the end of its work.
     pub fn has_all_starts(&self) -> bool {
-        !matches!(self.shape.work, Work::BeforeTimer(_))
+        !matches!(self.shape.work, Work::BeforeTimer(_)) && !self.shape.is_only_release
     }
 
     pub fn weakness(&self) -> (usize, u64) {

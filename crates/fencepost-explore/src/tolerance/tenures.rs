@@ -48,6 +48,7 @@ impl Tenures {
         if !is_sampled {
             all.extend(old_session::before_renewal(runner)?);
             all.extend(slowed_holders::record_all(runner)?);
+            all.push(release_in_crowd(runner)?);
         }
         let mut chosen: BTreeMap<Shape, usize> = BTreeMap::new();
         for (index, tenure) in all.iter().enumerate() {
@@ -65,6 +66,15 @@ impl Tenures {
         chosen.sort_unstable();
         Ok(Tenures { all, chosen })
     }
+}
+
+/// A release among clients that keep asking. A duel is over before a message that was held up arrives.
+fn release_in_crowd(runner: &mut Runner<'_>) -> Result<Tenure, String> {
+    let recipe = Recipe { speed: Speed::Fastest, work: Work::Longest, rivals: Rivals::Crowd };
+    let mut tenure = record(runner, 0, recipe)?;
+    tenure.starts.retain(|start| start.step.is_in_release());
+    tenure.shape.is_only_release = true;
+    Ok(tenure)
 }
 
 /// A tenure like one of this recipe, with other luck for each number. `None` if the search is over.

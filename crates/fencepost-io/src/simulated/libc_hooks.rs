@@ -2,7 +2,7 @@
 //! code gets the real ones.
 
 use super::machine::{Call, Machine};
-use super::parking::{EVENT_FILE, HOST, NEWEST_EVENT_FILE, SLEEP};
+use super::parking::{HOST, NEWEST_EVENT_FILE, SLEEP};
 use libc::{addrinfo, c_char, c_int, c_uint, c_void, epoll_event};
 
 const REAL_SOCKET: &str =
@@ -27,17 +27,6 @@ extern "C" fn eventfd(value: c_uint, flags: c_int) -> c_int {
     let file = unsafe { libc::syscall(libc::SYS_eventfd2, value, flags) as c_int };
     NEWEST_EVENT_FILE.set(Some(file));
     file
-}
-
-/// Saves the system call with which tokio wakes itself for each new timer. A simulated runtime never really sleeps.
-#[unsafe(no_mangle)]
-unsafe extern "C" fn write(file: c_int, bytes: *const c_void, count: usize) -> isize {
-    unsafe extern "C" {
-        /// glibc's `write` under its other name.
-        fn __write(file: c_int, bytes: *const c_void, count: usize) -> isize;
-    }
-    // SAFETY: the arguments are those of the caller.
-    if EVENT_FILE.get() == Some(file) { count as isize } else { unsafe { __write(file, bytes, count) } }
 }
 
 #[unsafe(no_mangle)]

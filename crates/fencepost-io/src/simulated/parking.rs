@@ -10,6 +10,4 @@ thread_local! {
     pub(super) static HOST: RefCell<Option<Waker>> = const { RefCell::new(None) };
     /// The `eventfd` that this thread has created last.
     pub(super) static NEWEST_EVENT_FILE: Cell<Option<i32>> = const { Cell::new(None) };
-    /// The `eventfd` through which the running runtime wakes itself.
-    pub(super) static EVENT_FILE: Cell<Option<i32>> = const { Cell::new(None) };
 }

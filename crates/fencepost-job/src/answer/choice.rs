@@ -2,6 +2,7 @@
 
 use super::picks::{FOR_CORRECT_DATA, FOR_DOUBLE_WORK, Pick, Picks};
 use super::{JobAnswer, RowAnswer};
+use crate::bugs::BugSearch;
 use crate::kind::JobKind;
 use crate::margins::safety::{Safety, breaks_a_promise, fails_by_itself};
 use crate::margins::what_if::Tolerated;
@@ -29,6 +30,9 @@ pub enum Objection {
     NotSafe,
     NotKnown,
     PlantedBug,
+    HasBug,
+    /// The search for the lock's bugs is unclear.
+    NotVerified,
     FailsByItself,
     BreaksPromise,
     Contradiction,
@@ -49,9 +53,10 @@ pub fn is_for_production(lock: &str) -> bool {
 impl JobAnswer {
     /// Of rows that tie, the recommendation is one that exists as a product, and then the one with the fewest servers.
     pub(crate) fn choose(&mut self, table: &GridTable) {
+        let against_code = |lock: &GridLock| objection_to_code(&self.bug_searches, table, lock);
         for (row, lock) in self.rows.iter_mut().zip(&table.locks) {
             let untested = self.untested_workload.clone().map(Objection::UntestedWorkload);
-            row.objection = untested.or_else(|| match self.kind {
+            row.objection = untested.or_else(|| against_code(lock)).or_else(|| match self.kind {
                 JobKind::Repeatable => objection_to_lock(table, lock, row),
                 JobKind::Pool => objection_to_lock(table, lock, row).or(Some(Objection::NoFixForPool)),
                 _ => objection(table, lock, row),
@@ -62,8 +67,10 @@ impl JobAnswer {
             Vec::from_iter(rows().filter(|(_, (row, _))| row.objection.is_none()).map(|(index, _)| index));
         let picks = if self.kind.has_data() {
             let has_margins = |row: &RowAnswer| !row.two_holders.is_empty();
-            let sound = rows()
-                .filter(|(_, (row, lock))| has_margins(row) && objection_to_lock(table, lock, row).is_none());
+            let sound = rows().filter(|(_, (row, lock))| {
+                has_margins(row)
+                    && against_code(lock).or_else(|| objection_to_lock(table, lock, row)).is_none()
+            });
             let sound = sound.map(|(index, _)| index).collect();
             Picks {
                 double_work: Pick::among(self, table, sound, FOR_DOUBLE_WORK),
@@ -79,6 +86,7 @@ impl JobAnswer {
         });
         let nearest = rows().min_by_key(|(_, (row, _))| {
             let distance = match row.objection {
+                Some(Objection::HasBug) => 3,
                 Some(Objection::NotSafe) => 2,
                 Some(Objection::NotKnown) => 1,
                 _ => 0,
@@ -102,6 +110,16 @@ impl RowAnswer {
     pub fn has_bug(&self) -> bool {
         self.mixed.as_ref().is_some_and(|mixed| mixed.has_bug)
     }
+}
+
+/// The reason against all rows of a user's own lock.
+fn objection_to_code(searches: &[BugSearch], table: &GridTable, lock: &GridLock) -> Option<Objection> {
+    let search = searches.iter().find(|it| it.lock == lock.head.lock)?;
+    let mut rows = table.locks.iter().filter(|it| it.head.lock == lock.head.lock);
+    if search.bug.is_some() || rows.any(breaks_a_promise) {
+        return Some(Objection::HasBug);
+    }
+    search.is_unclear.then_some(Objection::NotVerified)
 }
 
 fn objection(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Objection> {

@@ -9,9 +9,10 @@ use crate::mistake::MistakeResult;
 use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
 use crate::request::Wanted;
+use crate::rows::JobRow;
 use crate::trials::widening::Widener;
 use fencepost_explore::grid::FaultFamily;
-use fencepost_sweep::each_in_parallel;
+use fencepost_sweep::{OutputFolder, Refused, each_in_parallel};
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 
@@ -33,7 +34,8 @@ impl JobAnswer {
     ) {
         let mut all = Vec::new();
         for (index, (row, answer)) in job.rows.iter().zip(&self.rows).enumerate() {
-            if row.is_shipped_model(job.what_if.catalogue) && !job.what_if.stop.is_raised() {
+            // Each run of a real system takes seconds.
+            if !row.lock.kind.is_real() && !self.is_halted(row) && !job.what_if.stop.is_raised() {
                 all.extend(tasks(answer, row.kind(), wanted).into_iter().map(|task| (index, task)));
             }
         }
@@ -64,10 +66,32 @@ impl JobAnswer {
             on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, all.len() as u64);
         });
         self.rows.iter_mut().for_each(|row| row.widenings.sort_by_key(|it| it.faults));
-        let mut named = job.rows.iter().filter(|row| row.is_shipped_model(job.what_if.catalogue));
+        let mut named = job.rows.iter().filter(|row| !row.lock.kind.is_real() && !self.is_halted(row));
         let mistaken = named.find_map(|row| Some((row, MistakeResult::stated_by(row)?)));
         self.mistake = mistaken.and_then(|(row, mistake)| MistakeResult::of(job.what_if, row, mistake));
         self.omits_trials = wanted < Wanted::Everything;
+    }
+
+    fn is_halted(&self, row: &JobRow) -> bool {
+        self.bug_searches.iter().any(|it| it.is_halted && it.lock == row.lock.descriptor.name)
+    }
+
+    /// A bug in any row belongs to its lock.
+    pub(crate) fn add_bugs_of_mixed_faults(
+        &mut self,
+        job: &SearchedJob<'_>,
+        folder: OutputFolder<'_>,
+    ) -> Result<(), Refused> {
+        for (row, answer) in job.rows.iter().zip(&mut self.rows) {
+            let search = self
+                .bug_searches
+                .iter_mut()
+                .find(|it| it.lock == row.lock.descriptor.name && it.bug.is_none());
+            if let Some((search, found)) = search.zip(answer.mixed.as_mut().and_then(|it| it.found.take())) {
+                search.bug = Some(found.save(&search.lock, folder)?);
+            }
+        }
+        Ok(())
     }
 }
 

@@ -73,7 +73,7 @@ impl HeadroomSearch<'_> {
     fn run(&self) -> Result<LockSearch, ReplayError> {
         let (what_if, advice) = (self.job.what_if, self.advice);
         let has_floor = !advice.floor.is_empty() || advice.keeps_lock_floor.is_some();
-        let is_model = self.row.is_shipped_model(what_if.catalogue);
+        let is_model = !self.row.lock.kind.is_real();
         // Even a failover whose figures do not fit the lock is searched, so that they are named as unused.
         let is_measured = |hazard| match hazard {
             Hazard::Failover => advice.environment.failover.is_some(),
@@ -140,7 +140,7 @@ impl HeadroomSearch<'_> {
             other => *other == Tolerated::All,
         };
         let mut candidates = Vec::from_iter(proposed);
-        if !is_enough(&column.tolerated) && self.row.is_shipped_model(self.job.what_if.catalogue) {
+        if !is_enough(&column.tolerated) && !self.row.lock.kind.is_real() {
             let wanted = measured + self.advice.headroom.unwrap_or(measured);
             candidates.extend(steps.for_deficit(wanted.saturating_sub(column.safe_size()?)));
         }

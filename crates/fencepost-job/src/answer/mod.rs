@@ -6,6 +6,7 @@ pub(crate) mod headroom;
 mod old_answers;
 pub(crate) mod picks;
 
+use crate::bugs::BugSearch;
 use crate::fix::Fix;
 use crate::guard::GuardResult;
 use crate::kind::JobKind;
@@ -39,6 +40,9 @@ pub struct JobAnswer {
     /// Whether the user has named the locks, and so presumably runs them.
     pub are_named: bool,
     pub rows: Vec<RowAnswer>,
+    /// One for each lock of the user's own.
+    #[serde(default)]
+    pub bug_searches: Vec<BugSearch>,
     /// Sentences about values that were not used as given.
     pub notes: Vec<String>,
     #[serde(default)]
@@ -225,7 +229,7 @@ fn limits(job: &SearchedJob<'_>, row: &JobRow) -> LockLimits {
     if row.kind() == JobKind::Tick && limits.outage != Some(Outage::Endless) {
         let waiting =
             JobRow { job: Job { workload: Some(JobKind::Repeatable.word()), ..row.job }, ..row.clone() };
-        let can_run = row.is_shipped_model(job.what_if.catalogue);
+        let can_run = !row.lock.kind.is_real();
         limits.outage = can_run.then(|| job.what_if.outage(&waiting, JobScenario::HolderDies)).flatten();
     }
     limits

@@ -27,7 +27,7 @@ pub struct LockFacts {
     pub tokens: Tokens,
     /// The longest outage after a holder's death; `None` if it was not measured.
     pub dead_holder: Option<Outage>,
-    /// `None` unless the lock is a shipped model, and so is `cost`.
+    /// `None` for a real system, and so is `cost`.
     pub server_loss: Option<ServerLoss>,
     pub cost: Option<AcquireCost>,
 }
@@ -49,7 +49,7 @@ pub enum Tokens {
 /// The cost for a client that has no rival.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AcquireCost {
-    /// The messages of one acquire and its release, also between servers.
+    /// The messages of one acquire and its release, also between servers. Opening a connection does not count.
     pub messages: u64,
     /// The median time of an acquire.
     pub time: Span,
@@ -57,7 +57,7 @@ pub struct AcquireCost {
 
 impl LockFacts {
     pub(crate) fn of(job: &SearchedJob<'_>, row: &JobRow) -> LockFacts {
-        let is_model = row.is_shipped_model(job.what_if.catalogue);
+        let is_model = !row.lock.kind.is_real();
         let mut cells = job.table.columns.iter().zip(&job.in_grid(row).cells);
         let death = cells.find(|(column, _)| column.scenario.id == JobScenario::HolderDies.word());
         LockFacts {

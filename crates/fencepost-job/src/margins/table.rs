@@ -7,11 +7,13 @@ use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::{
     Cell, Column, FaultFamily, Grid, GridLock, GridSearchOptions, GridTable, RunHarms, WorstRuns, search_rows,
 };
+use fencepost_model::Plan;
 use fencepost_sweep::store::{Finished, Store, StoredSweep};
 use fencepost_sweep::{
     Catalogue, PlanMonitor, Refused, RunEvent, Selection, StopFlag, SweepOptions, sweep_and_store,
 };
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 /// Where and how the runs of a job are made.
 #[derive(Clone, Copy)]
@@ -20,10 +22,19 @@ pub struct Workbench<'a> {
     /// The job's scenarios, from [`Request::selection`](crate::Request::selection).
     pub selection: &'a Selection,
     pub options: SweepOptions,
-    /// Detects lock code that hangs in the search; `None` if nothing does.
-    pub monitor: Option<&'a PlanMonitor>,
+    /// Detects lock code that hangs in a search; `None` if nothing does.
+    pub monitor: Option<&'a Arc<PlanMonitor>>,
+    /// The plans that have hung or ended an earlier process of this command.
+    pub fatal_plans: &'a [Plan],
     pub stop: &'a StopFlag,
     pub store: &'a Store,
+}
+
+impl Workbench<'_> {
+    /// The catalogue for all runs but those of the sweep, which has a monitor of its own.
+    pub(crate) fn watched_catalogue(&self) -> Catalogue {
+        self.monitor.into_iter().cloned().fold(self.catalogue.clone(), Catalogue::with_plan_monitor)
+    }
 }
 
 /// A job whose grid is complete.
@@ -42,10 +53,11 @@ impl<'a> SearchedJob<'a> {
         rows: &'a [JobRow],
         with_two_holders: &[String],
         bench: Workbench<'a>,
+        watched: &'a Catalogue,
         on_run: &dyn Fn(&RunEvent),
         on_search: &(dyn Fn(u64, u64) + Sync),
     ) -> Result<SearchedJob<'a>, Refused> {
-        let Workbench { catalogue, selection, options, monitor, stop, store } = bench;
+        let Workbench { catalogue, selection, options, stop, store, .. } = bench;
         let mut not_repeated = Vec::new();
         let summary = sweep_and_store(catalogue, selection, options, stop, Some(store), &mut |event| {
             if let RunEvent::NotRepeated(case) = event {
@@ -54,7 +66,7 @@ impl<'a> SearchedJob<'a> {
             on_run(event);
         });
         let mut search = GridSearchOptions::new(options.threads(), options.runtime);
-        search.monitor = monitor;
+        search.monitor = watched.plan_monitor();
         search.with_two_holders = with_two_holders;
         let worst = search_rows(catalogue, selection, search, stop, Some(store), on_search)?;
 
@@ -71,7 +83,7 @@ impl<'a> SearchedJob<'a> {
         });
         let grid = Grid::of(&stored.head, &counted.rows, harms);
         let table = grid.main_table().expect("a job has scenarios").clone();
-        let what_if = WhatIf { catalogue, runtime: options.runtime, stop };
+        let what_if = WhatIf { catalogue: watched, runtime: options.runtime, stop };
         Ok(SearchedJob { what_if, rows, table, worst, threads: options.threads() })
     }
 

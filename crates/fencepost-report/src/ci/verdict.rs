@@ -4,8 +4,8 @@ use super::finding::{CiFinding, findings, of_whole_run, weakened, worse};
 use super::review;
 use crate::comparison::NOTHING_IN_COMMON;
 use crate::formatting::distinct;
+use fencepost_job::JobAnswer;
 use fencepost_job::JobScenario;
-use fencepost_job::guard::GuardResult;
 use fencepost_sweep::store::{Comparison, RowChanges, StoredRow};
 use fencepost_sweep::{Exit, NotRepeated, RowStatus, RunEvent, Summary};
 use serde_json::json;
@@ -58,11 +58,12 @@ impl<'a> RunVerdict<'a> {
         RunVerdict { reviews: verdict.reviews_of_suite(), ..verdict }
     }
 
-    /// Adds the verdict on a job file.
+    /// Adds the verdicts of `compare`: on the user's own locks, and on a job file.
     #[doc(hidden)]
     #[must_use]
-    pub fn with_guard(mut self, guard: Option<&GuardResult>) -> RunVerdict<'a> {
-        let all = guard.into_iter().flat_map(review::of_guard);
+    pub fn with_answer(mut self, answer: Option<&JobAnswer>) -> RunVerdict<'a> {
+        let bugs = answer.into_iter().flat_map(|it| &it.bug_searches).filter_map(crate::bugs::finding);
+        let all = bugs.chain(answer.into_iter().flat_map(|it| &it.guard).flat_map(review::of_guard));
         let (warnings, findings): (Vec<_>, Vec<_>) = all.partition(|it| it.status == RowStatus::Ok);
         self.summary.exit = findings.iter().map(|it| it.status.exit()).fold(self.summary.exit, Exit::worst);
         self.warnings.extend(warnings);

@@ -144,7 +144,7 @@ impl LoadedRun {
         self.head.finished.iter().for_each(|end| swept.take_end(end));
         let not_repeated = self.head.finished.as_ref().map_or(&[][..], |end| &end.not_repeated);
         RunVerdict::of(&self.rows, not_repeated, &swept, baseline.map(|it| self.since(it)))
-            .with_guard(self.guard())
+            .with_answer(self.answer.as_ref())
     }
 
     /// The number of runs that gave other events when they were repeated.

@@ -3,6 +3,7 @@
 
 use super::fault_events::{FaultEvent, fault_events};
 use super::headline::most_severe;
+use super::late_requests::late_requests;
 use super::mark::Lane;
 use super::proof::Proof;
 use super::recorded_run::RecordedRun;
@@ -73,6 +74,18 @@ impl Focus {
         tenures = distinct(tenures);
         tenures.truncate(MAX_TENURES.max(needed.len()));
         owners.extend(tenures.iter().filter_map(|tenure| periods.get(tenure)).map(|period| period.owner));
+        let faults = worst.map(|(_, it)| fault_events(run, it.at)).unwrap_or_default();
+        // A model of a store tells of the effects of the requests of all owners that are shown.
+        let has_model =
+            run.history.iter().any(|event| matches!(event.kind, EventKind::Store(StoreEvent::Row { .. })));
+        for late in
+            worst.iter().filter(|_| !is_about_servers).flat_map(|(_, it)| late_requests(run, &faults, it.at))
+        {
+            if !has_model || !owners.contains(&late.owner) {
+                owners.push(late.owner);
+                proof.add_with_remark(late.event, format!("sent at {}", late.sent));
+            }
+        }
         owners = distinct(owners);
         let left_out = owners.split_off(owners.len().min(max_owners));
         owners.sort_unstable();
@@ -86,7 +99,7 @@ impl Focus {
         let asked = first_acquire(run.history, &tenures).map_or(from, |at| at.min(from));
         let mut idle = BTreeSet::new();
         let last = violated().max();
-        for FaultEvent { event, role, process } in worst.iter().flat_map(|(_, it)| fault_events(run, it.at)) {
+        for FaultEvent { event, role, process } in faults {
             // The lane of an owner would make no sense without its pauses and its death.
             let has_lane = owners.iter().any(|owner| Some(run.roster.process_of(*owner)) == process);
             match role {

@@ -135,6 +135,14 @@ impl Marker<'_> {
             EventKind::Tenure(tenure) => Some(Mark::new(Lane::Service, self.tenure(tenure))),
             EventKind::Resource(decided) => Some(self.resource(decided, event)),
             EventKind::World(world) if in_window => self.world(world, index),
+            EventKind::Trace(TraceEvent::Delivered { source, label, .. })
+                if self.focus.proof.contains(event) =>
+            {
+                Some(Mark::new(
+                    Lane::Service,
+                    format!("gets {label} of {}", self.run.roster.process(*source)),
+                ))
+            }
             EventKind::Trace(trace) if self.messages && in_window => self.trace(trace),
             EventKind::Store(store) if self.every_event || self.focus.is_election_to_show(event) => {
                 self.store(store).map(|text| Mark::new(Lane::Service, text))

@@ -12,6 +12,7 @@ mod history_diagram;
 mod html;
 mod lane_state;
 mod lanes;
+mod late_requests;
 mod lost_grants;
 mod machine_clock;
 mod mark;

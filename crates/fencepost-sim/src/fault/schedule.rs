@@ -242,7 +242,7 @@ impl WorldState {
             return;
         }
         (self.in_tail, self.tail_began) = (true, self.now);
-        self.before_tail = Some((self.network.delivered, self.machines.syncs_done()));
+        self.before_tail = Some((self.network.delivered_data(), self.machines.syncs_done()));
         for fault in 0..self.faults.states.len() {
             self.heal(fault as u32);
         }

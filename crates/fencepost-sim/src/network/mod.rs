@@ -54,6 +54,8 @@ pub(crate) struct Network {
     /// The size of all messages that are under way or waiting.
     pub bytes: u64,
     pub delivered: u64,
+    /// The number of those that only open or close a connection.
+    pub delivered_without_data: u64,
 }
 
 /// Converts a message's direction to an array index: 1 towards the server, 0 towards the client.
@@ -81,6 +83,7 @@ impl Network {
             out_of_order,
             bytes,
             delivered,
+            delivered_without_data,
         } = self;
         connections.clear();
         pools.iter_mut().for_each(Pool::clear);
@@ -89,7 +92,11 @@ impl Network {
         disturbances.clear();
         held.clear();
         out_of_order.clear();
-        (*opened, *bytes, *delivered) = (0, 0, 0);
+        (*opened, *bytes, *delivered, *delivered_without_data) = (0, 0, 0, 0);
+    }
+
+    pub fn delivered_data(&self) -> u64 {
+        self.delivered - self.delivered_without_data
     }
 
     /// Returns the inputs from which the random latency of a message is derived, if it belongs to no

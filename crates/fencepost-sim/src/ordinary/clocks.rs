@@ -13,7 +13,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 /// A copy of `madsim::time::TimeHandle`.
 struct Handle {
-    _timer: Arc<()>,
+    timer: Arc<Mutex<naive_timer::Timer>>,
     clock: Arc<Mutex<Readings>>,
 }
 
@@ -44,10 +44,18 @@ impl Clocks {
     }
 
     fn readings(&self) -> &Mutex<Readings> {
+        &self.copy().clock
+    }
+
+    pub fn has_timer(&self) -> bool {
+        self.copy().timer.lock().next().is_some()
+    }
+
+    fn copy(&self) -> &Handle {
         const { assert!(size_of::<Handle>() == size_of::<TimeHandle>()) };
         // SAFETY: the copies have the fields of madsim's types in the same order, and the same compiler lays them
         // out. `of_this_runtime` compares every field with madsim's own answers before any is written.
-        unsafe { &(*std::ptr::from_ref(&self.handle).cast::<Handle>()).clock }
+        unsafe { &*std::ptr::from_ref(&self.handle).cast::<Handle>() }
     }
 
     pub fn set(&self, wall: Wall, mono: Mono) {

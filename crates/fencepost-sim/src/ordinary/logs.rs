@@ -1,4 +1,4 @@
-//! Collects the lines that code under test writes with `tracing` or `log`.
+//! Collects the lines that code under test writes with `tracing` or `log`, or prints.
 
 use std::io::Write;
 use std::sync::{Arc, Mutex};
@@ -16,7 +16,7 @@ pub(super) struct LogLines {
 }
 
 #[derive(Clone, Default)]
-struct Output(Arc<Mutex<Written>>);
+pub(super) struct Output(Arc<Mutex<Written>>);
 
 #[derive(Default)]
 struct Written {
@@ -42,6 +42,7 @@ impl LogLines {
 
     /// Collects the lines of this thread until the guard is dropped.
     pub fn listen(&self) -> DefaultGuard {
+        super::printed::keep_in(self.output.clone());
         dispatcher::set_default(&self.subscriber)
     }
 

@@ -42,6 +42,11 @@ impl StdLibrary {
         self.log.as_ref().map(LogLines::take).unwrap_or_default()
     }
 
+    /// Whether code under test has set a timer of madsim, or started a task there. Nothing drives either in a run.
+    pub fn has_waited_for_madsim(&self) -> bool {
+        self.clocks.has_timer() || madsim::runtime::Handle::current().metrics().num_tasks() > 1
+    }
+
     /// Always `None`, because this build controls the clocks.
     pub const fn take_doubt(&self) -> Option<&'static str> {
         None

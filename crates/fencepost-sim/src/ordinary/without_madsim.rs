@@ -11,6 +11,12 @@ thread_local! {
 const REAL_CLOCK: &str = "the lock read `SystemTime` or `Instant`, and this build cannot simulate those. Build it \
                           with `--cfg madsim`, as `.cargo/config.toml` of a lock project does unless RUSTFLAGS is set";
 
+/// Always `false`, because this build lets code under test print.
+#[doc(hidden)]
+pub const fn has_hidden_printing() -> bool {
+    false
+}
+
 /// Watches the use of `std` during one run.
 pub(crate) struct StdLibrary;
 
@@ -24,6 +30,10 @@ impl StdLibrary {
 
     pub const fn take_log_lines(&self) -> Vec<String> {
         Vec::new()
+    }
+
+    pub const fn has_waited_for_madsim(&self) -> bool {
+        false
     }
 
     /// The reason why the run says nothing about the lock; `None` if there is none.

@@ -5,12 +5,20 @@ use fencepost_model::{
     Descriptor, EndReason, Features, MachineSpec, SettingKind, SettingSpec, SettingValue, Settings, Span,
 };
 
-const SETTINGS: &[SettingSpec] = &[SettingSpec {
-    name: TTL,
-    kind: SettingKind::Span { min: Span::from_millis(1), max: Span::from_secs(86_400) },
-    default: || SettingValue::Span(Span::from_secs(2)),
-    about: "length of a lease",
-}];
+const SETTINGS: &[SettingSpec] = &[
+    SettingSpec {
+        name: TTL,
+        kind: SettingKind::Span { min: Span::from_millis(1), max: Span::from_secs(86_400) },
+        default: || SettingValue::Span(Span::from_secs(2)),
+        about: "length of a lease",
+    },
+    SettingSpec {
+        name: "renew",
+        kind: SettingKind::Span { min: Span::ZERO, max: Span::from_secs(86_400) },
+        default: || SettingValue::Span(Span::ZERO),
+        about: "time between a holder's calls of `extend`; 0 for none",
+    },
+];
 
 const ROLES: &[(&str, &str)] =
     &[("store", "one of the servers"), ("leader", "the server that said last that it leads")];
@@ -47,7 +55,7 @@ impl Shape {
             name: "service",
             about: "your own lock, with its own servers",
             features: if may_send_datagrams { self.features::<true>() } else { self.features::<false>() },
-            settings: SETTINGS,
+            settings: if self.extends { SETTINGS } else { &SETTINGS[..1] },
             roles: if self.has_leader { ROLES } else { &ROLES[..1] },
             machines,
             quorum: if self.has_leader { |_| 1 } else { majority },

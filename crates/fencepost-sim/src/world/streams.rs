@@ -255,13 +255,17 @@ impl WorldState {
         self.observer
             .log
             .fold(self.now.0 ^ u64::from(connection.number) << 32 ^ u64::from(message.to_server));
-        if !matches!(message.kind, PacketKind::GaveUp | PacketKind::Lost) {
-            self.network.delivered += 1;
-            self.trace(|| {
-                let Packet { source, target, label, sent, .. } = *message;
-                TraceEvent::Delivered { source, target, label, sent }
-            });
+        if message.kind != PacketKind::Data {
+            if matches!(message.kind, PacketKind::GaveUp | PacketKind::Lost) {
+                return;
+            }
+            self.network.delivered_without_data += 1;
         }
+        self.network.delivered += 1;
+        self.trace(|| {
+            let Packet { source, target, label, sent, .. } = *message;
+            TraceEvent::Delivered { source, target, label, sent }
+        });
     }
 
     /// Handles a request or an answer at the kernel level. Returns whether its process gets to see it.

@@ -26,7 +26,7 @@ pub(crate) enum WorldKind {
     Comeback,
     /// One fault after another, under a lock that is always held and wanted. They share one start of real servers.
     Series,
-    /// Faults at the steps of the servers' protocol. These worlds have no [`Frame`].
+    /// Faults at the steps of the protocol, between the servers or in a client's call. These worlds have no [`Frame`].
     Protocol,
     /// A fixed use of a real library, also without a frame.
     Routine,

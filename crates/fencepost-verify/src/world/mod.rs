@@ -12,6 +12,7 @@ mod protocol;
 mod rehearsal;
 mod renewals;
 mod routine;
+mod slow_step;
 mod targets;
 mod triggers;
 mod workload;
@@ -44,6 +45,9 @@ pub(crate) const WORLDS_PER_BATCH: u64 = 200;
 /// The number of the worlds that are not drawn.
 pub(crate) const REHEARSAL: u64 = u64::MAX;
 
+/// The number of the first world with a slow step. Such worlds follow the drawn ones of each batch.
+pub(crate) const FIRST_SLOW_STEP: u64 = 1 << 61;
+
 /// The number of the first routine of a real system.
 pub(crate) const FIRST_ROUTINE: u64 = 1 << 62;
 
@@ -70,6 +74,7 @@ impl World {
         let usual = |conditions| (WorldKind::Protocol, subject.has_usual_promises, conditions);
         let (kind, is_meant_tame, mut conditions) = match number {
             REHEARSAL => (WorldKind::Protocol, false, Rehearsal::conditions(subject, vocabulary)),
+            FIRST_SLOW_STEP.. => usual(slow_step::draw(subject, vocabulary, number)),
             _ if aims_at_protocol(subject, rehearsal, number) => {
                 usual(protocol::draw(subject, rehearsal, vocabulary, number))
             }

@@ -21,7 +21,7 @@ use fencepost_model::Finding;
 use fencepost_sweep::{Exit, StopFlag};
 use progress_file::{Instructions, ProgressFile, Runs, WorkProgress};
 use std::io::{self, BufRead, BufReader, ErrorKind, IsTerminal, Read, Write};
-use std::process::{ChildStderr, ChildStdin, ChildStdout, Command, ExitStatus, Stdio};
+use std::process::{ChildStderr, ChildStdin, Command, ExitStatus, Stdio};
 use std::sync::{Arc, Mutex};
 use tempfile::TempPath;
 
@@ -34,6 +34,8 @@ const MAX_FATAL_PLANS: usize = 8;
 pub(crate) enum WorkKind {
     OneRun,
     Sweep,
+    /// `compare` with locks of the user's. A restarted child gives another answer, so only that of the last is printed.
+    Answer,
     /// Commands such as `explore`, `margin` and `shrink`, whose runs cannot be reproduced from a seed. Saving
     /// every plan would be too slow, so the child process saves plans only when it is rerun after a crash.
     EditedPlans,
@@ -153,7 +155,11 @@ impl Supervisor {
                 let _ = child.write_all(b"s");
             }
         }
-        let passed = child.stdout.take().map_or(Ok(()), |output| forward_output(output, &mut self.printed));
+        let mut answer = Vec::new();
+        let passed = child.stdout.take().map_or(Ok(()), |mut output| match self.kind {
+            WorkKind::Answer => output.read_to_end(&mut answer).map(drop),
+            _ => forward_output(output, &mut self.printed),
+        });
         let has_failed_allocation = child.stderr.take().is_some_and(reports_failed_allocation);
         let status = child.wait()?;
         if signals::was_stopped(status) {
@@ -161,7 +167,11 @@ impl Supervisor {
         }
         self.lack_of_memory = lack_of_memory(status, has_failed_allocation);
         passed?;
-        Ok((status, ProgressFile::read(&self.progress_file)?))
+        let progress = ProgressFile::read(&self.progress_file)?;
+        if progress.is_done {
+            forward_output(answer.as_slice(), &mut 0)?;
+        }
+        Ok((status, progress))
     }
 
     /// Finds the run that hung or crashed the child process, and how it failed. `None` if no single run
@@ -188,7 +198,7 @@ impl Supervisor {
 
 /// Forwards the child's output to standard output, skipping the first `printed` bytes, which an earlier child
 /// has already produced. Stops without an error if standard output is closed.
-fn forward_output(mut output: ChildStdout, printed: &mut u64) -> io::Result<()> {
+fn forward_output(mut output: impl Read, printed: &mut u64) -> io::Result<()> {
     let (mut buffer, mut position, mut stdout) = ([0; 16 * 1024], 0_u64, io::stdout());
     loop {
         let count = match output.read(&mut buffer) {

@@ -12,14 +12,17 @@ use fencepost_report::{SweepReport, Verbosity};
 use fencepost_scenario::{ExternalLock, Scenario};
 use fencepost_sim::{Runtime, SimSystem};
 use fencepost_sweep::{
-    Catalogue, PropertyResult, Refused, Replayed, Row, RowStatus, RunEvent, Seeds, Selection, StopFlag,
-    Summary, SweepOptions, sweep,
+    Catalogue, PropertyResult, Refused, Replayed, Row, RowStatus, RunEvent, RunRequest, Seeds, Selection,
+    StopFlag, Summary, SweepOptions, sweep,
 };
 use std::num::NonZero;
 use std::ops::Range;
+use std::path::Path;
 
-/// Prepares a test with a scenario: the id of a built-in one, or the path of a file. Paths are
+/// Prepares a test with a scenario: the id of a built-in one, or the path of a file or folder. Paths are
 /// relative to the folder of the package under test.
+///
+/// A folder, or a file that names your lock, runs as it is written. Any other scenario gets your lock as a variant.
 ///
 /// ```
 /// use fencepost::redis;
@@ -162,17 +165,32 @@ impl Trial {
         }
     }
 
-    /// Runs the test and returns the results.
+    /// Runs the test and returns the results. Of several variants, they are those of the first that is not as
+    /// expected, or else of the last.
     ///
     /// Fails if there is no such scenario, variant, setting or property.
     pub fn run(self) -> Result<TrialResult, Refused> {
         let Some(catalogue) = &self.catalogue else {
             return Err(Refused::bad("no lock is tried", "say which: `.variant(\"mine\", …)`"));
         };
-        let scenario = self.scenario(catalogue)?;
-        let name = &self.external.name;
-        let selection =
-            Selection::of(scenario.clone(), name).expect("the lock was added to the scenario as a variant");
+        let (selection, mut last) = (self.selection(catalogue)?, None);
+        for (scenario, variant) in selection.variants() {
+            let result = self.run_variant(catalogue, self.with_clients(scenario)?, &variant.name)?;
+            if !result.is_as_expected() {
+                return Ok(result);
+            }
+            last = Some(result);
+        }
+        Ok(last.expect("a variant has the lock"))
+    }
+
+    fn run_variant(
+        &self,
+        catalogue: &Catalogue,
+        scenario: Scenario,
+        name: &str,
+    ) -> Result<TrialResult, Refused> {
+        let selection = Selection::of(scenario.clone(), name).expect("the scenario has this variant");
         let runtime = Runtime::best();
         let options = SweepOptions { seeds: self.seeds, jobs: self.jobs, runtime, ..SweepOptions::default() };
         if self.seeds.is_some_and(|seeds| seeds.count() == 0) {
@@ -196,15 +214,34 @@ impl Trial {
         Ok(TrialResult { row, summary, example, scenario, table })
     }
 
-    /// Returns the scenario with the lock added.
-    fn scenario(&self, catalogue: &Catalogue) -> Result<Scenario, Refused> {
-        let index = crate::command::index(catalogue)?;
-        let shipped = fencepost_catalogue::catalogue();
-        let scenario = shipped.scenario(&index, &self.what)?;
-        let scenario = scenario.with_external_lock(&self.external, &catalogue.vocabulary())?;
+    /// The variants to run, of which at least one has the lock.
+    fn selection(&self, catalogue: &Catalogue) -> Result<Selection, Refused> {
+        let (index, what, name) = (crate::command::index(catalogue)?, &self.what, &self.external.name);
+        let without_lock = fencepost_catalogue::catalogue().scenario(&index, what);
+        if !Path::new(what).is_dir()
+            && let Ok(scenario) = without_lock
+        {
+            let scenario = scenario.with_external_lock(&self.external, &catalogue.vocabulary())?;
+            return Ok(Selection::of(scenario, name).expect("the lock was added as a variant"));
+        }
+        let selection = Selection::resolve(catalogue, &index, &RunRequest::of(&[what]))?;
+        if selection.variants().all(|(_, variant)| variant.descriptor.name != name) {
+            let help = format!("write `lock = \"{name}\"` in a scenario, or name a single scenario");
+            return Err(Refused::bad(format!("no scenario in `{what}` names the lock `{name}`"), help));
+        }
+        if self.external
+            != (ExternalLock { name: name.clone(), lock: name.clone(), ..ExternalLock::default() })
+        {
+            let message = format!("`{what}` names the lock `{name}`, so it runs as it is written");
+            return Err(Refused::bad(message, "write the settings, the gate and the expectations there"));
+        }
+        Ok(selection)
+    }
+
+    fn with_clients(&self, scenario: &Scenario) -> Result<Scenario, Refused> {
         let (clients, owners) = scenario.clients_and_owners();
         let wanted = (self.clients.unwrap_or(clients), self.owners.unwrap_or(owners));
-        scenario.with_clients(wanted.0, wanted.1).ok_or_else(|| {
+        scenario.clone().with_clients(wanted.0, wanted.1).ok_or_else(|| {
             let what = &self.what;
             let message =
                 format!("`{what}` has {clients} clients of {owners} owners, and faults may name any of them");

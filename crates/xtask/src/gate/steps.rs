@@ -61,6 +61,10 @@ pub const STEPS: &[Step] = &[
         "clippy of multi-paxos",
         "clippy --manifest-path sims/examples/multi-paxos/Cargo.toml --target-dir sims/examples/openraft/target -- -D warnings",
     ),
+    lint(
+        "clippy of peers",
+        "clippy --manifest-path sims/examples/peers/Cargo.toml --target-dir sims/examples/openraft/target --workspace -- -D warnings",
+    ),
     lint("documentation", "doc --workspace --no-deps"),
     step(Workbench, "cargo test", StepAction::CargoTest),
     step(Workbench, "other tests", StepAction::OtherTests),

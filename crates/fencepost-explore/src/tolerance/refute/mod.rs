@@ -70,7 +70,11 @@ impl Attack {
             let batch = self.draw_batch(runner, tenures, claim, &pool)?;
             runner.run(&batch, purpose)?;
             // A plan that could not be drawn counts too, so that the attack ends.
-            (0..BATCH).for_each(|_| self.patience.spend((runner.steps - first_step) / BATCH as u64));
+            let (steps, kind) = ((runner.steps - first_step) / BATCH as u64, runner.target.variant.kind);
+            (0..BATCH).for_each(|_| match kind.is_service() {
+                true => self.patience.spend_in_full(steps, kind),
+                false => self.patience.spend(steps),
+            });
             if let Some(hit) = batch.iter().find(|it| runner.has_done(it, claim.harm)) {
                 return Ok(Verdict::Refuted(Hit { candidate: hit.clone(), cost: self.patience.in_vain }));
             }

@@ -2,11 +2,14 @@
 
 use super::pool::Danger;
 use crate::tolerance::claim::{Claim, Margin};
+use fencepost_model::LockKind;
 
 /// The steps that a run costs beside its own, for drawing and setting up its plan.
 const SET_UP: u64 = 500;
 /// The steps of a run beyond these count only a quarter, so that a slow lock gets enough runs too.
 const LONG_RUN: u64 = 3_000;
+/// A step of code on tokio takes as long as this many of a model.
+const TOKIO_STEP: u64 = 4;
 /// The patience after a hit that the enumeration missed, as a multiple of the cost of finding that hit.
 const AFTER_MISS: u64 = 6;
 const LIMITS_AFTER_MISS: [u64; 2] = [3_000_000, 9_000_000];
@@ -33,6 +36,13 @@ impl Patience {
     /// Counts a run of this many steps.
     pub fn spend(&mut self, steps: u64) {
         let cost = (SET_UP + steps).min(LONG_RUN.max(steps / 4));
+        self.spent += cost;
+        self.in_vain += cost;
+    }
+
+    /// Counts a run of a user's own code in full, because that can poll without ever being idle.
+    pub fn spend_in_full(&mut self, steps: u64, kind: LockKind) {
+        let cost = SET_UP + if kind == LockKind::TokioService { steps * TOKIO_STEP } else { steps };
         self.spent += cost;
         self.in_vain += cost;
     }

@@ -22,6 +22,11 @@ impl Verdict {
         }
     }
 
+    pub fn add_bug_searches(&mut self, job: &JobAnswer) {
+        let sentences = job.bug_searches.iter().map(crate::bugs::sentence).chain([self.reason.clone()]);
+        Vec::from_iter(sentences).join(" ").trim_end().clone_into(&mut self.reason);
+    }
+
     pub fn none(reason: String) -> Verdict {
         Verdict { headline: "No recommendation".to_owned(), reason, recommended: None }
     }
@@ -136,6 +141,8 @@ pub(super) fn against_safe_row(objection: &Objection) -> Option<String> {
     let reason = match objection {
         Objection::UntestedWorkload(_) | Objection::NotSafe | Objection::NotKnown => return None,
         Objection::PlantedBug => "the lock has a planted bug",
+        Objection::HasBug => "the lock has a bug",
+        Objection::NotVerified => "the search for the lock's bugs is unclear",
         Objection::FailsByItself => "two clients hold the lock even without a fault",
         Objection::BreaksPromise => "the lock breaks a promise",
         Objection::Contradiction => "its settings do not fit the job",

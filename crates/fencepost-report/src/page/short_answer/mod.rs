@@ -87,6 +87,7 @@ impl<'a> ShortAnswer<'a> {
         let mut answer = ShortAnswer::of_table(report.loaded.grid.main_table()?, job);
         if let Some(job) = job {
             answer.add_verdict(report.loaded, job);
+            answer.verdict.iter_mut().for_each(|verdict| verdict.add_bug_searches(job));
             answer.parts.insert(0, Part::of(headroom::HEADING, headroom::rows(job)));
         }
         answer.parts.retain(|part| !part.rows.is_empty());
@@ -222,6 +223,7 @@ pub fn answer_line(loaded: &LoadedRun, sheets: &DataSheets) -> Option<String> {
         "for-double-work": job.picks.as_ref().map(|picks| names(&picks.double_work)),
         "for-correct-data": job.picks.as_ref().map(|picks| names(&picks.correct_data)),
         "mistake": job.mistake,
+        "bug-searches": job.bug_searches,
         "rows": job.rows,
     });
     Some(format!("{event}\n"))

@@ -12,7 +12,6 @@ use crate::output_file::check_writable;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
-use fencepost_explore::grid::{GridSearchOptions, search_rows};
 use fencepost_job::{Request, Workbench, answer};
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::{
@@ -22,8 +21,8 @@ use fencepost_report::{grid, stored};
 use fencepost_sweep::job_file::FILE;
 use fencepost_sweep::store::{Head, MeasurementScope, StoredRequest, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Exit, Refused, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Seeds, Selection, SweepOptions,
-    find_fatal_run,
+    Catalogue, Exit, Refused, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Seeds, Selection, StopFlag,
+    SweepOptions, find_fatal_run,
 };
 use std::sync::Mutex;
 
@@ -32,8 +31,10 @@ pub(super) fn compare(
     args: &CompareArgs,
     request: &Request,
     supervision: &Supervision,
+    stop: &StopFlag,
 ) -> Outcome {
-    let folder = match args.out.is_some() || may_keep_unasked() {
+    let suspects = supervision.suspects();
+    let folder = match suspects.is_none() && (args.out.is_some() || may_keep_unasked()) {
         true => Folder::kept(args.out.as_deref(), &["compare".to_owned()], &supervision.began()),
         false => Folder::temporary(&supervision.began()),
     };
@@ -44,22 +45,29 @@ pub(super) fn compare(
     options.watch = Some(watch);
     let reports = RequestedReports::new(args.junit.as_deref(), args.format == Some(RunFormat::Github), None)?;
     check_writable(&[args.html.as_deref()])?;
-    let stop = &supervision.stop_on_ctrl_c();
-    let monitor = supervision.watch_plans();
-    if let Some(suspects) = supervision.suspects() {
+    let (monitor, fatal_plans) = (supervision.watch_plans(), &supervision.fatal_plans(&selection));
+    if let Some(suspects) = &suspects {
         find_fatal_run(catalogue, &selection, suspects, options.runtime, watch);
-        // If no random run ends the process, one of the search does.
-        let mut search = GridSearchOptions::new(options.threads(), options.runtime);
-        search.monitor = Some(&monitor);
-        search_rows(catalogue, &selection, search, stop, None, &|_, _| {})?;
-        return Ok(Exit::AsExpected);
     }
 
     request.slow_locks().iter().for_each(|note| print_stderr(&format!("note: {note}\n")));
     let stopwatch = Stopwatch::start();
     let storage = open(catalogue, &folder, &selection, options, supervision)?;
     let store = &storage.store;
-    let bench = Workbench { catalogue, selection: &selection, options, monitor: Some(&monitor), stop, store };
+    let bench = Workbench {
+        catalogue,
+        selection: &selection,
+        options,
+        monitor: Some(&monitor),
+        fatal_plans,
+        stop,
+        store,
+    };
+    if suspects.is_some() {
+        // If no random run ends the process, one of the searches does.
+        answer(request, args.wanted(request), bench, &|_| {})?;
+        return Ok(Exit::AsExpected);
+    }
     let live = Mutex::new(LiveOutput::start(args, !args.is_json() && !request.is_judged(), bench));
     let answer = answer(request, args.wanted(request), bench, &|event| {
         live.lock().expect("printing does not panic").show(event)
@@ -122,7 +130,7 @@ impl FinishedJob<'_> {
     ) -> Result<Exit, Refused> {
         let FinishedJob { args, request, storage, loaded } = self;
         let verdict = RunVerdict::of(&loaded.rows, &results.not_repeated, &results.summary, None)
-            .with_guard(loaded.guard());
+            .with_answer(loaded.answer.as_ref());
         let exit = verdict.summary.exit;
         let sheets = DataSheets::of(catalogue, &ScenarioIndex::default(), &loaded.head);
         if args.is_json() {

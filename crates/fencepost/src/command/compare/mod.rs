@@ -1,4 +1,4 @@
-//! `fencepost compare`: compares locks for a job, or the user's lock with a built-in one on the same plans.
+//! `fencepost compare`: compares locks for a job, and the user's lock with a built-in one on the same plans.
 
 mod differences;
 mod files;
@@ -11,11 +11,12 @@ use super::own_values::OwnValue;
 use super::run::args::RunFormat;
 use super::shared_args::{ExecutionArgs, JobArgs, time_of_job};
 use super::{Outcome, index};
-use crate::output::print_data;
+use crate::output::{print, print_data};
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
-use differences::show_differences;
+use differences::differences;
+use fencepost_explore::ComparedLocks;
 use fencepost_job::{Request, Wanted, named_variants};
 use fencepost_model::Span;
 use fencepost_report::ci::refusal_annotations;
@@ -32,7 +33,7 @@ const FOUR_LOCKS: [&str; 4] = ["redis", "redlock", "quorum", "raft"];
 #[derive(Debug, Args)]
 pub(crate) struct CompareArgs {
     /// Locks, libraries, one job file, system files, or scenarios whose variants to take [default: redis, redlock,
-    /// quorum and raft]. Your own lock alone is compared with the shipped one on the same servers
+    /// quorum and raft]. Your own lock alone, on shipped servers, also gets a list of its differences from their lock
     #[arg(value_delimiter = ',')]
     pub locks: Vec<String>,
     /// The spelling of `run`, which `cargo grid` passes on
@@ -70,7 +71,7 @@ pub(crate) struct CompareArgs {
     pub own_values: Vec<OwnValue>,
     #[command(flatten)]
     pub guard: GuardArgs,
-    /// Show only where your own lock is worse than this shipped one
+    /// Also list where your own lock is worse than this shipped one
     #[arg(long = "with", value_name = "LOCK")]
     pub reference: Option<String>,
     /// Number of seeds (`500`) or a range (`50..100`) for each scenario [default: 3, or 30 for differences]
@@ -169,11 +170,33 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
         let message = "`--with` takes one lock of your own, and neither the numbers of a job nor an output";
         return Err(Refused::bad(message, "name all locks without `--with`").into());
     }
-    if args.reference.is_some()
-        || !is_for_job && names.first().map_or(!own.is_empty(), |name| own.contains(name))
-    {
-        return Ok(show_differences(catalogue, args, supervision)?);
+    let lone = if names.is_empty() { &own } else { &names };
+    let has_shipped_servers = |lock: &str| {
+        own.contains(&lock)
+            && catalogue.system(lock).is_some_and(|it| catalogue.is_shipped(it.descriptor().name))
+    };
+    let stop = &supervision.stop_on_ctrl_c();
+    if args.reference.is_none() && (is_for_job || !matches!(lone[..], [lock] if has_shipped_servers(lock))) {
+        return job::compare(catalogue, args, &request(catalogue, args, &names, job)?, supervision, stop);
     }
+
+    let mut locks = ComparedLocks::resolve(
+        catalogue,
+        &index(catalogue)?,
+        names.first().copied(),
+        args.reference.as_deref(),
+    )?;
+    let (list, exit) = differences(catalogue, args, &mut locks, supervision, stop)?;
+    let names = Vec::from_iter([locks.lock.as_str()].into_iter().chain(args.reference.as_deref()));
+    let supervision = &supervision.after_rows(locks.selection.variants().count());
+    let of_table = job::compare(catalogue, args, &request(catalogue, args, &names, job)?, supervision, stop)?;
+    print(&format!("\n{list}"));
+    Ok(exit.worst(of_table))
+}
+
+/// The question about the locks with these names, or about the job file that they name.
+fn request(catalogue: &Catalogue, args: &CompareArgs, names: &[&str], job: Job) -> Result<Request, Refused> {
+    let has_numbers = job != Job::default() || !args.own_values.is_empty();
     let is_alone = names.len() == 1 && !has_numbers;
     // A file of designs without floors is a scenario too, and can then stand beside other locks and numbers.
     let has_only_designs = |file: &Path| is_alone && LoadedJob::read(&catalogue.vocabulary(), file).is_ok();
@@ -186,20 +209,15 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
         Some(file) => {
             let message =
                 format!("`{}` is a job file, so it names all locks and numbers itself", file.display());
-            return Err(
-                Refused::bad(message, "write the others into it, under `[variant.NAME]` or `[job]`").into()
-            );
+            return Err(Refused::bad(message, "write the others into it, under `[variant.NAME]` or `[job]`"));
         }
         None => {
-            let usual = [&own[..], &FOUR_LOCKS].concat();
-            let mut locks = named_variants(
-                catalogue,
-                &index(catalogue)?,
-                if names.is_empty() { &usual } else { &names },
-            )?;
+            let usual = Vec::from_iter(catalogue.external_locks().chain(FOUR_LOCKS));
+            let mut locks =
+                named_variants(catalogue, &index(catalogue)?, if names.is_empty() { &usual } else { names })?;
             if args.guard.is_used() {
                 let help = "`fencepost compare LOCK --out job` writes one to `job/lock.toml`";
-                return Err(Refused::bad("`--against` and `--accept` need a job file", help).into());
+                return Err(Refused::bad("`--against` and `--accept` need a job file", help));
             }
             args.own_values.iter().try_for_each(|it| it.apply(&mut locks, &catalogue.vocabulary()))?;
             let mut request = Request::of_locks(catalogue, &locks, job)?;
@@ -209,5 +227,5 @@ pub(crate) fn compare(catalogue: &Catalogue, args: &CompareArgs, supervision: &S
     };
     request.set_effort(args.effort);
     request.command = Some(args.command(&job));
-    job::compare(catalogue, args, &request, supervision)
+    Ok(request)
 }

@@ -19,6 +19,8 @@ const VENDORED: &str = "vendor/fencepost";
 pub(crate) enum LockTemplate {
     /// A client for the simulated Redis
     Redis,
+    /// A client for a store with conditional writes, such as S3, MongoDB or a table
+    Store,
     /// Three servers of your own and their client, on tokio
     Quorum,
 }
@@ -30,20 +32,22 @@ const COMMON: Files = &[
     ("src/main.rs", include_str!("project/main.rs")),
     (".cargo/config.toml", include_str!("project/config.toml")),
     (".gitignore", "/target\n"),
+    ("tests/safe.rs", include_str!("project/safe.rs")),
+    ("scenarios/late-release.toml", include_str!("project/late-release.toml")),
 ];
 const REDIS: Files = &[
     ("Cargo.toml", include_str!("project/manifest.toml")),
     ("src/lib.rs", include_str!("project/lib.rs")),
-    ("tests/safe.rs", include_str!("project/safe.rs")),
     ("examples/tokio.rs", include_str!("project/tokio.rs")),
 ];
+const STORE: Files =
+    &[("Cargo.toml", include_str!("store/manifest.toml")), ("src/lib.rs", include_str!("store/lib.rs"))];
 const QUORUM: Files = &[
     ("Cargo.toml", include_str!("quorum/manifest.toml")),
     ("src/lib.rs", include_str!("quorum/lib.rs")),
     ("src/client.rs", include_str!("quorum/client.rs")),
     ("src/protocol.rs", include_str!("quorum/protocol.rs")),
     ("src/server.rs", include_str!("quorum/server.rs")),
-    ("tests/safe.rs", include_str!("quorum/safe.rs")),
     ("examples/real.rs", include_str!("quorum/real.rs")),
 ];
 
@@ -51,6 +55,7 @@ impl LockTemplate {
     fn files(self) -> impl Iterator<Item = &'static (&'static str, &'static str)> {
         COMMON.iter().chain(match self {
             LockTemplate::Redis => REDIS,
+            LockTemplate::Store => STORE,
             LockTemplate::Quorum => QUORUM,
         })
     }
@@ -58,16 +63,18 @@ impl LockTemplate {
     /// The lines of the profile for crates that only this template spends its time in.
     const fn hot_crates(self) -> &'static str {
         match self {
-            LockTemplate::Redis => {
-                "fencepost-check.opt-level = 1\nfencepost-lock.opt-level = 1\nfencepost-resp.opt-level = 1\n"
-            }
+            LockTemplate::Redis => "fencepost-resp.opt-level = 1\n",
+            LockTemplate::Store => "",
             LockTemplate::Quorum => {
-                "fencepost-io.opt-level = 2\ntokio.opt-level = 1\n{{name}} = { opt-level = 2, debug = false }\n"
+                "fencepost-io.opt-level = 2\nitoa.opt-level = 2\nmio.opt-level = 2\nserde_json.opt-level = 2\ntokio.opt-level = 2\n"
             }
         }
     }
 }
 
+#[cfg(test)]
+#[path = "store/lib.rs"]
+mod store_template;
 /// The lock that `fencepost new lock` generates. It is compiled with this crate's tests, so that errors in
 /// the template are caught.
 #[cfg(test)]
@@ -133,9 +140,12 @@ fn path_dependencies(folder: &Path, checkout: &Path) -> io::Result<[String; 3]> 
 }
 
 fn describe(folder: &Path, template: LockTemplate) -> String {
-    let (place, real, example) = match template {
-        LockTemplate::Redis => ("src/lib.rs", "a real Redis", "tokio --features tokio"),
-        LockTemplate::Quorum => ("src/server.rs and src/client.rs", "real sockets", "real"),
+    let (place, real) = match template {
+        LockTemplate::Redis => ("src/lib.rs", "a real Redis: cargo run --example tokio --features tokio"),
+        LockTemplate::Store => {
+            ("src/lib.rs", "a real store: implement `fencepost::store::Store` for its client")
+        }
+        LockTemplate::Quorum => ("src/server.rs and src/client.rs", "real sockets: cargo run --example real"),
     };
     let (typed, folder) = (quoted_path(folder), folder.display());
     format!(
@@ -144,7 +154,8 @@ fn describe(folder: &Path, template: LockTemplate) -> String {
          \x20      cargo test\n\n\
          Then change the lock, and test again: each broken promise comes with its story.\n\
          For a longer search: cargo run --release -- verify\n\
-         To run it on {real}: cargo run --example {example}\n"
+         For its margins:     cargo run --release -- compare\n\
+         To run it on {real}\n"
     )
 }
 
@@ -229,6 +240,11 @@ mod tests {
     }
 
     #[test]
+    fn the_lock_on_the_store_passes_its_own_test() {
+        crate::verify("mine", store_template::system()).effort(0.025).assert_held();
+    }
+
+    #[test]
     fn a_name_has_to_do_for_a_package_and_a_lock() {
         let catalogue = crate::catalogue();
         for name in ["mine", "my-lock-2", "a", "tokio"] {
@@ -263,7 +279,7 @@ mod tests {
 
     #[test]
     fn nothing_is_left_to_fill_in() {
-        for (path, template) in [COMMON, REDIS, QUORUM].concat() {
+        for (path, template) in [COMMON, REDIS, STORE, QUORUM].concat() {
             let text = filled(LockTemplate::Quorum, template, "my-lock", &Default::default());
             assert!(!text.contains("{{"), "{path}: {text}");
         }

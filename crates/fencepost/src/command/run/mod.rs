@@ -94,7 +94,7 @@ impl PreparedRun {
     fn execute(self, catalogue: &Catalogue, supervision: &Supervision) -> Outcome {
         let stop = supervision.stop_on_ctrl_c();
         if let (Some(suspects), Some(watch)) = (supervision.suspects(), self.options.watch) {
-            find_fatal_run(catalogue, &self.selection, suspects, self.options.runtime, watch);
+            find_fatal_run(catalogue, &self.selection, &suspects, self.options.runtime, watch);
             // If no random run ends the process, one of the search does.
             self.search(catalogue, supervision, &stop, None)?;
             return Ok(Exit::AsExpected);

@@ -9,9 +9,8 @@ fn it_keeps_its_promises() {
     fencepost::verify("{{name}}", system()).setting("ttl", "2s").effort(0.1).assert_held();
 }
 
-/// Runs a single scenario, with settings of your own. `cargo run -- list` shows them all.
+/// Runs every file in `scenarios`, also the regressions that `verify` keeps there.
 #[test]
-fn a_late_release_leaves_the_next_owner_alone() {
-    let late = fencepost::scenario("release-after-expiry").variant("{{name}}", system()).like("script");
-    late.setting("reserve", "200ms").seeds(0..100).assert_expected();
+fn its_scenarios_are_as_expected() {
+    fencepost::scenario("scenarios").variant("{{name}}", system()).assert_expected();
 }

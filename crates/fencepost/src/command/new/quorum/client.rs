@@ -72,8 +72,7 @@ impl Lock for Client {
     async fn acquire(&self, ask: AcquireRequest) -> Acquired<Request> {
         loop {
             let (token, deadline) = (self.last_token.fetch_add(1, Relaxed) + 1, self.deadline());
-            let take =
-                Request { lock: ask.name.to_string(), holder: attempt_id(), verb: Verb::Take { token } };
+            let take = Request { lock: ask.name.to_string(), holder: attempt_id(), token, verb: Verb::Take };
             if self.ask(&take).await == Some(true) && Instant::now() < instant(deadline) {
                 return Acquired::Granted(Grant::new(take, Lease::until(Some(deadline)), Some(Token(token))));
             }

@@ -57,15 +57,19 @@ impl Votes {
         Ok(Votes { folder, ttl, tokens, leases })
     }
 
-    async fn decide(&mut self, Request { lock, holder, verb }: Request) -> io::Result<Answer> {
+    async fn decide(&mut self, Request { lock, holder, token, verb }: Request) -> io::Result<Answer> {
         let lease = self.leases.get(&lock).filter(|lease| Instant::now() < lease.until);
         let last_token = self.tokens.get(&lock).copied().unwrap_or(0);
         let agrees = match verb {
-            Verb::Take { token } => lease.is_none() && token > last_token,
+            Verb::Take => lease.is_none() && token > last_token,
             Verb::Extend | Verb::Release => lease.is_some_and(|lease| lease.holder == Some(holder)),
         };
+        // A release can overtake its own request for a vote. That vote would then block the server for a whole lease.
+        if matches!(verb, Verb::Release) && token > last_token {
+            self.tokens.insert(lock.clone(), token);
+        }
         if agrees {
-            if let Verb::Take { token } = verb {
+            if matches!(verb, Verb::Take) {
                 self.tokens.insert(lock.clone(), token);
                 self.save().await?;
                 tracing::info!(lock, token, "voted");

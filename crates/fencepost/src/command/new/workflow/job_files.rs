@@ -2,7 +2,7 @@
 
 use super::super::github_runner::install_step;
 use super::super::{CreatedFiles, advice};
-use super::BASELINE;
+use super::with_margins;
 use crate::command::job_files::{check_names, find};
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::quoted;
@@ -42,7 +42,7 @@ fn write_workflow(
     created: &mut CreatedFiles,
 ) -> Result<(), Refused> {
     check_names(files)?;
-    let text = include_str!("job.yml").replace("{{baseline}}\n", BASELINE);
+    let text = with_margins(include_str!("job.yml"), "fencepost");
     let install = install_step(binary, created)?;
     created.write(path, text.replace("{{install}}\n", &install))
 }

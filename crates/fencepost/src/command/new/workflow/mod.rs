@@ -60,7 +60,8 @@ pub(super) fn new(
         "lock" => {
             let build = "cargo test --no-run\n          cargo build --release";
             let step = fencepost_checkout::step(&mut created)? + &cargo_build("fencepost", build);
-            created.write(&path, include_str!("lock.yml").replace("{{fencepost}}\n", &step))?;
+            let text = include_str!("lock.yml").replace("{{fencepost}}\n", &step);
+            created.write(&path, with_margins(&text, "cargo run --quiet --release --"))?;
             "cargo test"
         }
         other => {
@@ -71,6 +72,13 @@ pub(super) fn new(
     };
     note_subfolder(&path, &mut created);
     Ok(created.describe(next))
+}
+
+/// Adds the steps that guard all job files. `program` starts fencepost.
+fn with_margins(workflow: &str, program: &str) -> String {
+    let steps =
+        include_str!("margins.yml").replace("{{baseline}}\n", BASELINE).replace("{{program}}", program);
+    workflow.replace("{{margins}}\n", &steps)
 }
 
 fn fitting_kind() -> &'static str {
