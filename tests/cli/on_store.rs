@@ -60,7 +60,9 @@ impl Store for FlawedStore {
                 eprintln!("got {reply:?}");
             }
             #[cfg(madsim)]
-            Flaw::WaitsForMadsim => madsim::time::sleep(std::time::Duration::from_millis(5)).await,
+            Flaw::WaitsForMadsim => {
+                fencepost::sim::madsim::time::sleep(std::time::Duration::from_millis(5)).await
+            }
             _ => {}
         }
         reply

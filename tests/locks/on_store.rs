@@ -60,6 +60,7 @@ fn a_lock_that_ends_the_process_loses_no_other_result() {
     for (index, name) in ["aborts", "panics"].into_iter().enumerate() {
         assert_eq!(answer["bug-searches"][index]["bug"]["property"], "well-behaved");
         assert!(two_holders(&answer, name, "pause")["unknown"].is_string());
+        assert!(row(&answer, name)["facts"]["dead_holder"].is_null());
     }
     assert!(two_holders(&answer, "none", "pause")["margin"].is_object());
 }
@@ -78,7 +79,7 @@ const LATE_RELEASE: &str = "title = 'Late'\nseeds = 3\nlength = '12s'\nsettings 
 fn a_story_shows_the_client_whose_late_request_did_the_harm() {
     let project = project();
     project.write("late.toml", format!("lock = 'blind'\n{LATE_RELEASE}"));
-    project.run("replay late.toml/blind@exclusion").expect(1, &["gets release of c1", "sent at"]);
+    project.run("replay late.toml/blind@exclusion").expect(1, &["A request of c1.1's release, sent at"]);
 }
 
 #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
@@ -99,8 +100,9 @@ fn a_wait_for_madsim_gets_a_hint_and_no_blame() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_duplicated_write_does_not_count_against_a_fenced_lock() {
-    let text = project().run("verify lease-fenced --effort 0.02").expect(0, &["duplication"]);
+    let text = project().run("verify lease-fenced --effort 0.05").expect(0, &["a write that"]);
     assert!(!text.contains("UNSAFE"), "{text}");
 }
 

@@ -1,10 +1,10 @@
 //! Looks for the bugs of a user's own lock, as `verify` does. A margin says little about a lock that has one.
 
 use crate::margins::what_if::WhatIf;
-use crate::mixed::with_short_lease;
 use crate::rows::JobRow;
-use fencepost_model::Plan;
 use fencepost_model::property_name::WELL_BEHAVED;
+use fencepost_model::{Plan, Span};
+use fencepost_scenario::{Adjustment, Variant, Vocabulary};
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::{OutputFolder, Refused, ReplayError, StopFlag};
 use fencepost_verify::{Effort, SearchLimits, Subject, Tally, Verifier};
@@ -17,6 +17,8 @@ const LEAST_EFFORT: f64 = 0.1;
 const MOST_EFFORT: f64 = 0.5;
 /// The runs in a batch of that test. Waiting for a longer lease can take more steps, so that a batch has fewer.
 const USUAL_RUNS: u64 = 100;
+/// A longer lease is cut down to this. Faults are drawn in proportion to the lease, so it would only mean fewer runs.
+const LONGEST_LEASE: Span = Span::from_secs(15);
 
 /// The result of the search for one lock's bugs.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -92,7 +94,7 @@ impl BugSearch {
             runs: tally.coverage.runs,
             bug,
             is_unclear,
-            is_halted: tally.has_runaway_code(),
+            is_halted: tally.has_failing_code(),
         })
     }
 }
@@ -123,4 +125,15 @@ impl FoundBug {
             file: folder.path(&name).display().to_string(),
         })
     }
+}
+
+pub(crate) fn with_short_lease(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
+    lock.lease().filter(|lease| *lease > LONGEST_LEASE)?;
+    let renewal = Span(LONGEST_LEASE.0 / 3);
+    let renewed = |lock: Variant| {
+        let adjusted =
+            (lock.renewal() > Some(renewal)).then(|| lock.adjusted(Adjustment::Renewal(renewal), vocabulary));
+        adjusted.flatten().unwrap_or(lock)
+    };
+    renewed(lock.clone()).adjusted(Adjustment::Lease(LONGEST_LEASE), vocabulary).map(renewed)
 }

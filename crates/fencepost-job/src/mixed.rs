@@ -1,12 +1,12 @@
 //! Runs a lock under mixed faults, as `verify` draws them. The grid has only one kind of fault at a time.
 
-use crate::bugs::FoundBug;
+use crate::bugs::{FoundBug, with_short_lease};
 use crate::kind::JobKind;
 use crate::margins::what_if::WhatIf;
 use crate::rows::{JobRow, USUAL_WORKLOAD};
 use crate::scenarios::times::Times;
 use fencepost_model::Span;
-use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
+use fencepost_scenario::{Job, Variant};
 use fencepost_sweep::selection::named_locks;
 use fencepost_verify::{Effort, SearchLimits, Subject, Verifier};
 use serde::{Deserialize, Serialize};
@@ -14,8 +14,6 @@ use std::num::NonZero;
 
 /// A share of the default effort of `verify`.
 const EFFORT: f64 = 0.015;
-/// A longer lease is cut down to this. Faults are drawn in proportion to the lease, so it would only mean fewer runs.
-const LONGEST_LEASE: Span = Span::from_secs(15);
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct MixedFaults {
@@ -68,17 +66,6 @@ impl MixedFaults {
             found,
         })
     }
-}
-
-pub(crate) fn with_short_lease(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
-    lock.lease().filter(|lease| *lease > LONGEST_LEASE)?;
-    let renewal = Span(LONGEST_LEASE.0 / 3);
-    let renewed = |lock: Variant| {
-        let adjusted =
-            (lock.renewal() > Some(renewal)).then(|| lock.adjusted(Adjustment::Renewal(renewal), vocabulary));
-        adjusted.flatten().unwrap_or(lock)
-    };
-    renewed(lock.clone()).adjusted(Adjustment::Lease(LONGEST_LEASE), vocabulary).map(renewed)
 }
 
 /// The work keeps its share of the lease if `lock` has a shorter one than the row.

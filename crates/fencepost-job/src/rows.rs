@@ -3,13 +3,14 @@
 use crate::fix::Fix;
 use crate::kind::JobKind;
 use crate::missing::{is_set_to, span_of};
-use crate::scenarios::times::USUAL_LEASE;
 use fencepost_model::{Gate, Span, UseCase};
 use fencepost_scenario::{Adjustment, JOB_WORKLOADS, Job, Variant};
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};
 
 pub(crate) const USUAL_WORKLOAD: &str = "register";
+/// The lease of a lock that states none.
+pub(crate) const USUAL_LEASE: Span = Span::from_secs(10);
 
 /// A lock that has taken the numbers of its job.
 #[derive(Clone)]

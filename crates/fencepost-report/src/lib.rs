@@ -6,7 +6,6 @@
 
 mod assumption_cure;
 mod assumption_text;
-mod bugs;
 pub mod ci;
 mod comparison;
 pub mod crowds;

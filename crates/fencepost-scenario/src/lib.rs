@@ -102,6 +102,7 @@ pub use file_reference::FileReference;
 pub use floors::{FigureFloor, FigureFloors, Floors};
 pub use gc_log::{GcLog, parse_gc_log};
 pub use job::{JOB_WORKLOADS, Job, Mistake};
+pub use named_lock::own_name;
 pub use parse::parse;
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use scenario::Scenario;

@@ -1,9 +1,16 @@
 //! Turns the name of a lock into a variant, and a variant into the keys of a file.
 
 use crate::preset::converted;
-use crate::usual_names::{in_lower_case, own_name};
+use crate::usual_names::{in_lower_case, model_name};
 use crate::{ChosenPreset, Cure, Variant, Vocabulary};
 use fencepost_model::{Gate, SettingSpec, SettingValue, Settings};
+
+/// Our name for what somebody has typed, such as `redisson-rlock-versioned` for `Redisson-versioned`.
+pub fn own_name(typed: &str) -> String {
+    let typed = in_lower_case(typed);
+    let (lock, cure) = Cure::split(&typed);
+    model_name(lock) + cure.map_or("", Cure::suffix)
+}
 
 impl Vocabulary {
     /// The lock that a file names, by our name or a usual one. It keeps the name that the file has for it.

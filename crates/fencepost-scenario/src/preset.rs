@@ -3,7 +3,7 @@
 
 use crate::section::{Value, in_file_order, table_of};
 use crate::setting::{clamp, setting_value};
-use crate::usual_names::own_name;
+use crate::usual_names::model_name;
 use crate::{ChosenPreset, Diagnostics, Variant, Vocabulary, read, times};
 use fencepost_model::{
     Descriptor, MappedSettings, OptionConflict, SettingKind, SettingSpec, SettingValue, Settings, Span,
@@ -30,7 +30,7 @@ pub(crate) fn preset(
         return None;
     };
     let word = read::word(PRESET, named, errors)?;
-    let known = vocabulary.preset(&own_name(word.text));
+    let known = vocabulary.preset(&model_name(word.text));
     let preset = known.or_else(|| {
         word.find(&vocabulary.presets, |preset| preset.name, "unknown-preset", "the presets are", errors)
     })?;

@@ -1,7 +1,5 @@
 //! The names by which people know their locks.
 
-use crate::Cure;
-
 /// Each shipped lock or preset with its other names.
 const USUAL_NAMES: &[(&str, &[&str])] = &[
     ("redis", &["valkey", "setnx"]),
@@ -20,12 +18,11 @@ const USUAL_NAMES: &[(&str, &[&str])] = &[
     ("filelock", &["flock"]),
 ];
 
-/// Our name for what somebody has typed, such as `redisson-rlock-versioned` for `Redisson-versioned`.
-pub fn own_name(typed: &str) -> String {
+/// Our name for a lock or a preset, such as `redisson-rlock` for `Redisson`.
+pub(crate) fn model_name(typed: &str) -> String {
     let typed = in_lower_case(typed);
-    let (lock, cure) = Cure::split(&typed);
-    let known = USUAL_NAMES.iter().find(|(_, others)| others.contains(&lock));
-    format!("{}{}", known.map_or(lock, |(own, _)| own), cure.map_or("", Cure::suffix))
+    let known = USUAL_NAMES.iter().find(|(_, others)| others.contains(&typed.as_str()));
+    known.map_or(typed, |(own, _)| (*own).to_owned())
 }
 
 /// A name in the spelling of our own: small letters and hyphens.
@@ -61,7 +58,7 @@ const WITHOUT_MODEL: &[(&[&str], &str)] = &[
     ),
 ];
 
-/// The nearest model for a name from [`own_name`]; `None` unless it is known to have none of its own.
+/// The nearest model for a name from [`own_name`](crate::own_name); `None` unless it is known to have none of its own.
 pub fn nearest_model(name: &str) -> Option<&'static str> {
     WITHOUT_MODEL.iter().find(|(names, _)| names.contains(&name)).map(|(_, help)| *help)
 }

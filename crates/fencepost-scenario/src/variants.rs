@@ -6,7 +6,7 @@ use crate::preset;
 use crate::read;
 use crate::section::{Section, Value, Word, in_file_order, table_of};
 use crate::setting::setting_value;
-use crate::usual_names::{in_lower_case, nearest_model, own_name};
+use crate::usual_names::{in_lower_case, model_name, nearest_model};
 use crate::{Diagnostics, Variant, Vocabulary, synonyms, toml_text, words};
 use fencepost_model::{Commit, Descriptor, Gate};
 
@@ -200,7 +200,7 @@ fn lock(word: &Word<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> O
     if let Some(variant) = vocabulary.variant_called(word.text) {
         return Some(variant);
     }
-    if let Some(help) = nearest_model(&own_name(word.text)) {
+    if let Some(help) = nearest_model(&model_name(word.text)) {
         let message = format!("{} has no model of its own", words::quote(word.text));
         errors.add("unknown-lock", word.span.clone(), message, "no lock has this name", help);
         return None;

@@ -53,6 +53,9 @@ mod waker;
 mod world;
 
 pub use halted::Halted;
+#[cfg(madsim)]
+#[doc(hidden)]
+pub use madsim;
 pub use ordinary::{EVENT_FILE, has_hidden_printing};
 
 pub use branches::{Branch, run_branches};

@@ -1,13 +1,11 @@
 //! Runs the work of a scenario with 1 to 10,000 clients.
 
 use crate::guarded_run::{catch_panic, lock_and_workload};
-use crate::{Catalogue, Selection, StopFlag, SweepOptions, each_in_parallel};
-use fencepost_check::measure::ContentionMetrics;
+use crate::{Catalogue, CrowdSeries, Selection, StopFlag, SweepOptions, each_in_parallel};
 use fencepost_model::partition::row_digest;
 use fencepost_model::{EndOfRun, Plan, SettingValue, Span};
 use fencepost_scenario::Scenario;
 use fencepost_sim::{RunOptions, Runtime, run};
-use serde::{Deserialize, Serialize};
 
 /// The numbers of competing clients at which contention is measured.
 const CROWDS: [u64; 9] = [1, 5, 10, 30, 100, 300, 1_000, 3_000, 10_000];
@@ -15,20 +13,6 @@ const CROWDS: [u64; 9] = [1, 5, 10, 30, 100, 300, 1_000, 3_000, 10_000];
 /// A run lasts at least this long divided by its number of clients, so that runs with few clients last
 /// longer.
 const CLIENT_TIME: Span = Span::from_secs(300);
-
-/// One variant of a scenario, with its metrics for each number of clients.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "kebab-case")]
-pub struct CrowdSeries {
-    pub scenario: String,
-    pub variant: String,
-    pub longest_hold: Span,
-    pub longest_think: Span,
-    pub patience: Span,
-    pub points: Vec<(u64, ContentionMetrics)>,
-    /// The first crowd that exceeded the scenario's `[budget]`, or was stopped; `None` if all were measured.
-    pub not_run: Option<u64>,
-}
 
 /// Measures the selected variants whose scenarios ask for crowds. Fails with the message of a panic.
 pub fn measure_crowds(

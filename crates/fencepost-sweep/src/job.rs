@@ -1,6 +1,6 @@
 //! Gives locks the numbers of a job, and finds the numbers that defeat each other.
 
-use crate::selection::named_locks;
+use crate::lone_lock::alone;
 use crate::{Catalogue, Refused};
 use fencepost_check::Rules;
 use fencepost_model::number_text::counted;
@@ -137,7 +137,7 @@ fn early_expiry(job: &Job, lock: &Variant) -> Option<String> {
 
 /// The time for which a client of this lock waits for an answer; `None` if the lock has no such setting.
 pub fn request_timeout(catalogue: &Catalogue, lock: &Variant) -> Option<Span> {
-    let plan = named_locks::alone(catalogue, lock).ok()?.plan(&lock.name, 0);
+    let plan = alone(catalogue, lock).ok()?.plan(&lock.name, 0);
     Some(Rules::of(&lock.descriptor, &plan).request_timeout()).filter(|limit| *limit > Span::ZERO)
 }
 

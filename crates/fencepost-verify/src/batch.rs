@@ -4,17 +4,21 @@ use crate::finished_run::FinishedRun;
 use crate::situation::Situation;
 use crate::tally::Tally;
 use crate::verifier::Verifier;
-use crate::world::{Dice, FIRST_SLOW_STEP, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind};
+use crate::world::{Dice, FIRST_SLOW_STEP, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind, with_slow_step};
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
 use fencepost_model::{EndOfRun, Plan, Span, StopFlag};
 use fencepost_sim::{INTERRUPTED, RunResult};
-use fencepost_sweep::{MAX_RECORDED_STEPS, StandingKind, run_guarded};
+use fencepost_sweep::{MAX_RECORDED_STEPS, StandingKind, record_if_short, run_guarded};
 use std::collections::BTreeSet;
 use std::sync::{Arc, Mutex};
 
 pub(crate) const STEPS_PER_BATCH: u64 = 100_000;
-/// The further steps of a batch, for worlds in which one step of a call is slow.
+/// The further steps of a batch, for runs in which one step of a call is slow. A service has no data sheet, so only such
+/// runs can test the timing of its calls.
 const STEPS_FOR_SLOW_STEPS: u64 = STEPS_PER_BATCH / 12;
+const STEPS_FOR_SLOW_STEPS_OF_SERVICE: u64 = STEPS_PER_BATCH / 3;
+/// The most steps that are slowed down, one after the other, in the run of one world.
+const SLOW_STEPS_PER_WORLD: u64 = 8;
 /// The steps that take about as long as drawing a world.
 const STEPS_TO_DRAW: u64 = STEPS_PER_BATCH / WORLDS_PER_BATCH;
 /// A world gets further seeds until it has used this many steps, or has had [`MAX_SEEDS`].
@@ -38,26 +42,16 @@ pub(crate) struct Batch<'a> {
 impl Batch<'_> {
     /// Fails if fencepost itself does. For a real system, a batch is one run. An interrupted batch keeps its finished runs.
     pub fn run(mut self, first_world: u64) -> Result<Tally, String> {
-        match self.run_all(first_world) {
+        match self.run_worlds(first_world).and_then(|()| self.run_slow_steps(first_world)) {
             Err(message) if message != INTERRUPTED => Err(message),
             _ => Ok(self.tally),
         }
     }
 
-    fn run_all(&mut self, first: u64) -> Result<(), String> {
-        let is_real = self.verifier.subject.is_real();
-        let has_finding = first == 0 && !is_real && self.verifier.rehearsal()?.has_finding;
-        self.run_worlds(has_finding.then_some(REHEARSAL).into_iter().chain(first..), STEPS_PER_BATCH)?;
-        if is_real || self.tally.is_final {
-            return Ok(());
-        }
-        self.run_worlds(FIRST_SLOW_STEP + first.., self.tally.steps + STEPS_FOR_SLOW_STEPS)
-    }
-
-    /// Runs worlds until the batch has taken `most_steps`.
-    fn run_worlds(&mut self, numbers: impl Iterator<Item = u64>, most_steps: u64) -> Result<(), String> {
+    fn run_worlds(&mut self, first: u64) -> Result<(), String> {
         let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
-        for number in numbers {
+        let has_finding = first == 0 && !subject.is_real() && self.verifier.rehearsal()?.has_finding;
+        for number in has_finding.then_some(REHEARSAL).into_iter().chain(first..) {
             let (world, before) = (self.verifier.world(number)?, self.tally.steps);
             self.tally.coverage.worlds += 1;
             self.tally.steps += STEPS_TO_DRAW;
@@ -75,9 +69,36 @@ impl Batch<'_> {
                     break;
                 }
             }
-            if self.tally.steps >= most_steps || self.tally.is_final {
+            if self.tally.steps >= STEPS_PER_BATCH || self.tally.is_final {
                 break;
             }
+        }
+        Ok(())
+    }
+
+    /// Records runs without a fault, and repeats each with one of its steps slow.
+    fn run_slow_steps(&mut self, first: u64) -> Result<(), String> {
+        let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
+        let steps = if subject.is_service() { STEPS_FOR_SLOW_STEPS_OF_SERVICE } else { STEPS_FOR_SLOW_STEPS };
+        let (end, mut number) = (self.tally.steps + steps, FIRST_SLOW_STEP + first);
+        let is_over = |tally: &Tally| subject.is_real() || tally.is_final || tally.steps >= end;
+        while !is_over(&self.tally) {
+            let world = self.verifier.world(number)?;
+            let target = SearchTarget::new(catalogue, &world.scenario, &subject.variant.name, runtime);
+            let target = target.map_err(|refused| refused.to_string())?;
+            let calm = world.plan(subject, target.claims(), 0);
+            let run = record_if_short(catalogue, &calm, runtime)?;
+            self.tally.coverage.worlds += 1;
+            self.tally.steps += STEPS_TO_DRAW + run.steps;
+            let dice = Dice::new(!number);
+            for plan in (0..SLOW_STEPS_PER_WORLD).filter_map(|_| with_slow_step(subject, &calm, &run, &dice))
+            {
+                self.run_plan(&world, &target, Arc::new(plan))?;
+                if is_over(&self.tally) {
+                    break;
+                }
+            }
+            number += 1;
         }
         Ok(())
     }

@@ -49,9 +49,9 @@ impl Tally {
         self.examples.len()
     }
 
-    /// Whether the lock panics, spins or floods the network, so that each further run would be lost or slow.
-    pub fn has_runaway_code(&self) -> bool {
-        self.is_final && self.examples.contains_key(WELL_BEHAVED)
+    /// Whether the lock's code has panicked, spun or the like. Further runs would say little, and can be slow.
+    pub fn has_failing_code(&self) -> bool {
+        self.examples.contains_key(WELL_BEHAVED)
     }
 
     /// Whether a second holder has damaged the stored data. A holder's own write that arrives twice is not about the lock.

@@ -1,6 +1,7 @@
 //! Reports for continuous integration: JUnit, GitHub annotations and GitHub job summaries. They are built
 //! from stored results, so a sweep merged from several machines is reported like any other.
 
+pub(crate) mod bugs;
 mod finding;
 mod github;
 mod job_summary;

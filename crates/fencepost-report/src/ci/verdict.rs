@@ -62,7 +62,7 @@ impl<'a> RunVerdict<'a> {
     #[doc(hidden)]
     #[must_use]
     pub fn with_answer(mut self, answer: Option<&JobAnswer>) -> RunVerdict<'a> {
-        let bugs = answer.into_iter().flat_map(|it| &it.bug_searches).filter_map(crate::bugs::finding);
+        let bugs = answer.into_iter().flat_map(|it| &it.bug_searches).filter_map(super::bugs::finding);
         let all = bugs.chain(answer.into_iter().flat_map(|it| &it.guard).flat_map(review::of_guard));
         let (warnings, findings): (Vec<_>, Vec<_>) = all.partition(|it| it.status == RowStatus::Ok);
         self.summary.exit = findings.iter().map(|it| it.status.exit()).fold(self.summary.exit, Exit::worst);

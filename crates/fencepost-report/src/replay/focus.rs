@@ -3,7 +3,7 @@
 
 use super::fault_events::{FaultEvent, fault_events};
 use super::headline::most_severe;
-use super::late_requests::late_requests;
+use super::late_requests::{LateRequest, late_requests};
 use super::mark::Lane;
 use super::proof::Proof;
 use super::recorded_run::RecordedRun;
@@ -40,6 +40,7 @@ pub(super) struct Focus {
     pub timeline: Timeline,
     /// The events that the worst violation rests on.
     pub proof: Proof,
+    late: Vec<LateRequest>,
     /// The numbers of the events of faults that make no difference.
     idle: BTreeSet<u64>,
     /// Whether no owner has a part in the worst violation.
@@ -78,14 +79,10 @@ impl Focus {
         // A model of a store tells of the effects of the requests of all owners that are shown.
         let has_model =
             run.history.iter().any(|event| matches!(event.kind, EventKind::Store(StoreEvent::Row { .. })));
-        for late in
-            worst.iter().filter(|_| !is_about_servers).flat_map(|(_, it)| late_requests(run, &faults, it.at))
-        {
-            if !has_model || !owners.contains(&late.owner) {
-                owners.push(late.owner);
-                proof.add_with_remark(late.event, format!("sent at {}", late.sent));
-            }
-        }
+        let about_owners = worst.filter(|_| !is_about_servers);
+        let mut late = about_owners.map(|(_, it)| late_requests(run, &faults, it.at)).unwrap_or_default();
+        late.retain(|request| !has_model || !owners.contains(&request.owner));
+        owners.extend(late.iter().map(|request| request.owner));
         owners = distinct(owners);
         let left_out = owners.split_off(owners.len().min(max_owners));
         owners.sort_unstable();
@@ -116,9 +113,15 @@ impl Focus {
             asked,
             timeline,
             proof,
+            late,
             idle,
             is_about_servers,
         }
+    }
+
+    /// The late request that arrives with the event at this position; `None` for all other events.
+    pub fn late_request(&self, index: usize) -> Option<&LateRequest> {
+        self.late.iter().find(|request| request.index == index)
     }
 
     pub fn owner_of(&self, tenure: TenureId) -> Option<OwnerId> {

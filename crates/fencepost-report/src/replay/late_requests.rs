@@ -9,9 +9,11 @@ use fencepost_model::{
 };
 use fencepost_sweep::FaultRole;
 
-pub(super) struct LateRequest<'a> {
-    /// Its arrival at one of the lock's servers.
-    pub event: &'a Event,
+pub(super) struct LateRequest {
+    /// The position in the history of its arrival at one of the lock's servers.
+    pub index: usize,
+    pub server: ProcessId,
+    pub label: &'static str,
     pub sent: Instant,
     /// The owner that has last called the lock in the sending process.
     pub owner: OwnerId,
@@ -22,22 +24,31 @@ pub(super) fn late_requests<'a>(
     run: &RecordedRun<'a>,
     faults: &[FaultEvent<'a>],
     violated: Instant,
-) -> Vec<LateRequest<'a>> {
+) -> Vec<LateRequest> {
     let before = &run.history[..run.history.partition_point(|event| event.at <= violated)];
     let role = |process: ProcessId| run.roster.processes[process.index()].role;
     let of_fault = |fault: &FaultEvent<'a>| {
         let EventKind::World(WorldEvent::Fired { struck, .. }) = &fault.event.kind else { return None };
-        before.iter().rev().take_while(|event| event.at >= fault.event.at).find_map(|event| {
-            let EventKind::Trace(TraceEvent::Delivered { source, target, sent, label }) = event.kind else {
-                return None;
-            };
-            let is_request = (role(source), role(target)) == (ProcessRole::Client, ProcessRole::Server)
-                && ["acquire", "extend", "release"].contains(&label);
-            let is_hit = struck.hits(source) || struck.hits(target) || sent == fault.event.at;
-            let is_late = is_request && is_hit && event.at.since(sent) > LONG_DELAY;
-            let owner = is_late.then(|| last_caller(run, source, sent))??;
-            is_overtaken(run, owner, sent, event.at).then_some(LateRequest { event, sent, owner })
-        })
+        before.iter().enumerate().rev().take_while(|(_, it)| it.at >= fault.event.at).find_map(
+            |(index, event)| {
+                let EventKind::Trace(TraceEvent::Delivered { source, target, sent, label }) = event.kind
+                else {
+                    return None;
+                };
+                let is_request = (role(source), role(target)) == (ProcessRole::Client, ProcessRole::Server)
+                    && ["acquire", "extend", "release"].contains(&label);
+                let is_hit = struck.hits(source) || struck.hits(target) || sent == fault.event.at;
+                let is_late = is_request && is_hit && event.at.since(sent) > LONG_DELAY;
+                let owner = is_late.then(|| last_caller(run, source, sent))??;
+                is_overtaken(run, owner, sent, event.at).then_some(LateRequest {
+                    index,
+                    server: target,
+                    label,
+                    sent,
+                    owner,
+                })
+            },
+        )
     };
     faults.iter().filter(|fault| fault.role == FaultRole::Cause).filter_map(of_fault).collect()
 }

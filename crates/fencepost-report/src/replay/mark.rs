@@ -123,6 +123,12 @@ impl Marker<'_> {
         if !self.every_event && !self.focus.follows(event) {
             return None;
         }
+        if let Some(late) = self.focus.late_request(index) {
+            return Some(Mark::new(
+                Lane::Service,
+                format!("late {} of {}", late.label, self.run.roster.owner(late.owner)),
+            ));
+        }
         let in_window = self.focus.is_in_window(event) || self.every_event;
         match &event.kind {
             EventKind::Client(client) => self.client(client, states),
@@ -135,14 +141,6 @@ impl Marker<'_> {
             EventKind::Tenure(tenure) => Some(Mark::new(Lane::Service, self.tenure(tenure))),
             EventKind::Resource(decided) => Some(self.resource(decided, event)),
             EventKind::World(world) if in_window => self.world(world, index),
-            EventKind::Trace(TraceEvent::Delivered { source, label, .. })
-                if self.focus.proof.contains(event) =>
-            {
-                Some(Mark::new(
-                    Lane::Service,
-                    format!("gets {label} of {}", self.run.roster.process(*source)),
-                ))
-            }
             EventKind::Trace(trace) if self.messages && in_window => self.trace(trace),
             EventKind::Store(store) if self.every_event || self.focus.is_election_to_show(event) => {
                 self.store(store).map(|text| Mark::new(Lane::Service, text))

@@ -25,7 +25,8 @@ pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
     let mut narrator =
         Narrator { run: *run, focus: &focus, flagged, ended_leases: BTreeSet::new(), wrote: BTreeSet::new() };
     let events = run.history.iter().enumerate();
-    let clause = |(index, event)| Some((narrator.clause(index, event)?, focus.proof.contains(event)));
+    let is_proof = |index, event| focus.proof.contains(event) || focus.late_request(index).is_some();
+    let clause = |(index, event)| Some((narrator.clause(index, event)?, is_proof(index, event)));
     let mut clauses = events.filter_map(clause).peekable();
     let mut sentences = Vec::new();
     // Join at most two consecutive clauses about the same subject.
@@ -65,6 +66,16 @@ impl Narrator<'_> {
     fn clause(&mut self, index: usize, event: &Event) -> Option<Clause> {
         if !self.focus.follows(event) {
             return None;
+        }
+        if let Some(late) = self.focus.late_request(index) {
+            let request = format!(
+                "A request of {}'s {}, sent at {},",
+                self.run.roster.owner(late.owner),
+                late.label,
+                late.sent.in_seconds()
+            );
+            let server = self.run.roster.process(late.server);
+            return Some((request, format!("reached {server} only at {}", event.at.in_seconds())));
         }
         let in_window = self.focus.is_in_window(event);
         match &event.kind {

@@ -57,10 +57,6 @@ impl Proof {
         self.0.entry(event.n).or_default();
     }
 
-    pub fn add_with_remark(&mut self, event: &Event, remark: String) {
-        self.0.insert(event.n, remark);
-    }
-
     /// Whether the event lies between two of the proof.
     pub fn spans(&self, event: &Event) -> bool {
         self.0.range(..event.n).next().is_some() && self.0.range(event.n..).next().is_some()

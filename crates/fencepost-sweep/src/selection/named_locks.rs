@@ -2,8 +2,10 @@
 
 use super::{RunRequest, Selection};
 use crate::{Catalogue, Refused, ScenarioIndex};
-use fencepost_scenario::usual_names::{nearest_model, other_names, own_name};
-use fencepost_scenario::{Scenario, Variant, parse};
+use fencepost_scenario::usual_names::{nearest_model, other_names};
+use fencepost_scenario::{Variant, own_name};
+
+pub use crate::lone_lock::alone;
 
 /// Finds a lock, a row of the grid, a preset or a real system by its name, or else the variants of scenarios.
 pub fn resolve(catalogue: &Catalogue, index: &ScenarioIndex, what: &str) -> Result<Selection, Refused> {
@@ -37,15 +39,4 @@ pub fn variant_named(catalogue: &Catalogue, what: &str) -> Option<Variant> {
     } else {
         what
     })
-}
-
-/// A scenario that has only this variant, and no fault.
-pub fn alone(catalogue: &Catalogue, variant: &Variant) -> Result<Scenario, Refused> {
-    let vocabulary = catalogue.vocabulary();
-    Ok(parse(
-        "lock",
-        &variant.name,
-        &format!("title = \"A lock\"\n{}", variant.to_table(&vocabulary)),
-        &vocabulary,
-    )?)
 }

@@ -3,8 +3,24 @@
 use super::files::STORE_FORMAT;
 use super::read::StoredSweep;
 use super::write::{Store, json};
-use crate::{CrowdSeries, OutputFolder, Refused};
+use crate::{OutputFolder, Refused};
+use fencepost_check::measure::ContentionMetrics;
+use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
+
+/// One variant of a scenario, with its metrics for each number of clients.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub struct CrowdSeries {
+    pub scenario: String,
+    pub variant: String,
+    pub longest_hold: Span,
+    pub longest_think: Span,
+    pub patience: Span,
+    pub points: Vec<(u64, ContentionMetrics)>,
+    /// The first crowd that exceeded the scenario's `[budget]`, or was stopped; `None` if all were measured.
+    pub not_run: Option<u64>,
+}
 
 const FILE: &str = "crowds.json";
 

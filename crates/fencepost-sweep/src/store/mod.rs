@@ -5,7 +5,7 @@
 mod case;
 mod compare;
 mod count;
-mod crowds;
+pub(crate) mod crowds;
 pub mod files;
 mod folder;
 mod from_row;

@@ -23,7 +23,7 @@ impl StoredRun {
             faults: faults(plan, &result.fault_outcomes),
             fault_size: fault_size(plan, &result.fault_outcomes),
             fired: crate::results::tally::fired_places(plan, result).collect(),
-            longest_outage: Some(result.judgement.longest_outage),
+            longest_outage: (result.events > 0).then_some(result.judgement.longest_outage),
             work: Some(result.judgement.work),
             measures: result.measures.clone(),
             ..StoredRun::named(&plan.case)

@@ -21,6 +21,7 @@ pub(crate) use dice::Dice;
 pub(crate) use frame::WorldKind;
 pub(crate) use rehearsal::Rehearsal;
 pub(crate) use routine::Routine;
+pub(crate) use slow_step::with_slow_step;
 
 use crate::subject::Subject;
 use crate::usual;
@@ -74,7 +75,7 @@ impl World {
         let usual = |conditions| (WorldKind::Protocol, subject.has_usual_promises, conditions);
         let (kind, is_meant_tame, mut conditions) = match number {
             REHEARSAL => (WorldKind::Protocol, false, Rehearsal::conditions(subject, vocabulary)),
-            FIRST_SLOW_STEP.. => usual(slow_step::draw(subject, vocabulary, number)),
+            FIRST_SLOW_STEP.. => usual(slow_step::conditions(subject, vocabulary, number)),
             _ if aims_at_protocol(subject, rehearsal, number) => {
                 usual(protocol::draw(subject, rehearsal, vocabulary, number))
             }

@@ -1,71 +1,116 @@
-//! Draws worlds in which one step of a call is slow, such as the second request of an acquire.
+//! Slows down one step of a call, such as the second request of an acquire.
 //!
-//! Other worlds rarely combine that with a holder that uses its whole lease, or with rivals that go on meanwhile.
+//! Drawn faults rarely hit such a step while its holder uses the whole lease, or while rivals go on. So these worlds have
+//! no faults. One run shows the steps, and each further run repeats it with one of them slow.
 
 use super::dice::{Dice, percent, range};
 use super::frame::ordinary_latency;
 use super::workload;
 use crate::subject::Subject;
-use fencepost_model::{Direction, Distribution, Fault, PointKind, Span, WorkloadPlan};
+use fencepost_model::{
+    ClientEvent, Direction, Distribution, EventKind, Fault, Instant, Placement, Plan, PlannedFault,
+    ProcessId, ProcessRole, Span, Split, Target, TraceEvent, WorkloadPlan,
+};
 use fencepost_scenario::Vocabulary;
-use fencepost_scenario::drawn::{Conditions, TargetSpec, Timing};
+use fencepost_scenario::drawn::Conditions;
+use fencepost_sim::RunResult;
 
 /// The time in which a server answers, beside the way there and back.
 const SERVICE_TIME: Span = Span::from_millis(10);
+/// The number of a client's sendings on either side of a grant, a release or an extension among which a step is drawn.
+const NEAR: u64 = 16;
 
-pub(super) fn draw(subject: &Subject, vocabulary: &Vocabulary, number: u64) -> Conditions {
-    let dice = Dice::new(number);
-    let lease = subject.lease().unwrap_or(Span::from_secs(1));
+pub(super) fn conditions(subject: &Subject, vocabulary: &Vocabulary, number: u64) -> Conditions {
+    let (dice, lease) = (Dice::new(number), lease(subject));
     let latency = subject.job.latency.unwrap_or(percent(ordinary_latency(subject), 20));
-    let is_overtaken = dice.one_in(3);
-    let calls: &[&str] = match (is_overtaken, subject.features.extend) {
-        (false, false) => &["acquire"],
-        (false, true) => &["acquire", "acquire", "extend"],
-        (true, false) => &["acquire", "release", "release"],
-        (true, true) => &["acquire", "extend", "release", "release"],
-    };
-    let call = dice.pick(calls);
-    let mut work = WorkloadPlan { patience: percent(lease, 400), ..workload::plain(subject, vocabulary) };
+    let mut work = WorkloadPlan { patience: percent(lease, 500), ..workload::plain(subject, vocabulary) };
     work.think = range(Span::ZERO, percent(lease, 2));
-    work.extend_every = (call == "extend").then(|| workload::at_least_a_millisecond(percent(lease, 20)));
-    let (clients, length, direction, by) = if is_overtaken {
-        // Rivals take turns while the request is under way.
-        work.hold = range(percent(lease, 25), percent(lease, 70));
-        (3, percent(lease, 350), Direction::From, range(percent(lease, 105), percent(lease, 250)))
-    } else {
+    let extends = subject.features.extend && dice.one_in(5);
+    work.extend_every = extends.then(|| workload::at_least_a_millisecond(percent(lease, 20)));
+    let (clients, hold, turns) = match dice.one_in(3) {
+        true => (3, range(percent(lease, 25), percent(lease, 70)), 2),
         // The holder works until its deadline, and a rival waits for that.
-        work.hold = Distribution::constant(percent(lease, 160));
-        work.per_owner = Some(1);
-        work.last_arrives = Some(percent(lease, 10));
-        let by = percent(lease, dice.pick(&[15, 20, 24, 33, 48, 80]));
-        (
-            2,
-            percent(lease, 180),
-            dice.pick(&[Direction::To, Direction::To, Direction::From]),
-            range(percent(by, 75), by),
-        )
+        false => (2, Distribution::constant(percent(lease, 160)), 1),
     };
+    let workload = WorkloadPlan { hold, per_owner: Some(turns), ..work };
+    let (length, latency) = (percent(lease, 500), range(percent(latency, 50), latency));
+    Conditions { length, clients, owners: 1, latency, sync: None, workload, faults: Vec::new() }
+}
 
-    let who = TargetSpec::Machine("c1".to_owned());
-    let requests_in_step =
-        dice.pick(&[1, subject.servers.len().max(1) as u64, subject.servers.len().max(1) as u64]);
-    let steps_before = dice.pick(&[0, 0, 1, 1, 1, 2, 3]);
-    let nth = (steps_before * requests_in_step + 1) as u32;
-    let moment = Timing::AtPoint {
-        kind: PointKind::Send,
-        message: Some(call.to_owned()),
-        who: Some(who.clone()),
-        nth,
+/// The plan of this recorded run with one slow step; `None` if the run has no such step.
+pub(crate) fn with_slow_step(subject: &Subject, plan: &Plan, run: &RunResult, dice: &Dice) -> Option<Plan> {
+    let (lease, uses_whole_lease) = (lease(subject), plan.workload.hold.min() > lease(subject));
+    // The last holder has no rival.
+    let nth = if uses_whole_lease { 0 } else { dice.between(0, 2) as usize };
+    let (client, granted) = grants(run).nth(nth)?;
+    let sendings = sendings(run, client);
+    let (before, after) = sendings.split_at(sendings.partition_point(|at| *at < granted));
+    let distance = dice.spread(1, NEAR) as usize;
+    let has_later_call = !uses_whole_lease || plan.workload.extend_every.is_some();
+    let is_in_acquire = !has_later_call || dice.one_in(3);
+    let at = *if is_in_acquire {
+        before.iter().rev().take(distance).next_back()
+    } else {
+        after.iter().take(distance).next_back()
+    }?;
+
+    // A step that is slow by over a lease is overtaken by rivals. A less slow one moves a deadline, or is overtaken by a retry.
+    let is_overtaken = !uses_whole_lease && !(is_in_acquire && dice.one_in(2));
+    let by = if is_overtaken {
+        dice.percent_of(lease, 105, 250)
+    } else {
+        percent(lease, dice.pick(&[14, 18, 23, 30, 45, 70]))
     };
-    let step = Distribution::constant(latency.saturating_mul(2) + SERVICE_TIME);
-    let mut faults = vec![(moment.clone(), Fault::Delay { who: who.clone(), by, direction, hold: step })];
-    if call == "extend" && !is_overtaken {
-        // A later extension would hide the wrong deadline of this one.
-        let moment = super::triggers::nth(moment, u64::from(nth) + requests_in_step);
-        let hold = Distribution::constant(length);
-        let split = fencepost_model::Split::Between(super::targets::all_servers());
-        faults.push((moment, Fault::Partition { who, split, direction: Direction::From, hold }));
+    let direction = if uses_whole_lease && !dice.one_in(4) { Direction::To } else { Direction::From };
+    let step = match direction {
+        Direction::To => plan.network.latency.max().saturating_mul(2) + SERVICE_TIME,
+        _ => plan.network.latency.max(),
+    };
+    let who = Target::Named(run.roster.process(client).to_owned());
+    let begins = at.since(Instant::START).saturating_sub(Span::from_micros(1));
+    let fault =
+        |name: &str, begins, what| PlannedFault { name: name.to_owned(), place: Placement::At(begins), what };
+    let mut faults = vec![fault("1", begins, Fault::Delay { who: who.clone(), by, direction, hold: step })];
+    if uses_whole_lease && !is_in_acquire {
+        // A later extension would hide a wrong deadline of this one.
+        let cut = Fault::Partition {
+            who,
+            split: Split::Isolate,
+            direction: Direction::Both,
+            hold: percent(lease, 200),
+        };
+        faults.push(fault("2", begins + by + step.saturating_mul(4), cut));
     }
-    let latency = range(percent(latency, 50), latency);
-    Conditions { length, clients, owners: 1, latency, sync: None, workload: work, faults }
+    Some(Plan { faults, ..plan.clone() })
+}
+
+fn lease(subject: &Subject) -> Span {
+    subject.lease().unwrap_or(Span::from_secs(1))
+}
+
+/// The client and the time of each grant.
+fn grants(run: &RunResult) -> impl Iterator<Item = (ProcessId, Instant)> {
+    let all = run.history.iter().filter_map(|event| match event.kind {
+        EventKind::Client(ClientEvent::BeliefStarted { tag, .. }) => {
+            Some((run.roster.process_of(tag.owner), event.at))
+        }
+        _ => None,
+    });
+    all.filter(|(process, _)| run.roster.processes[process.index()].role == ProcessRole::Client)
+}
+
+/// The times at which a client sends requests to the lock's servers, or opens connections for them.
+fn sendings(run: &RunResult, client: ProcessId) -> Vec<Instant> {
+    let is_server = |process: ProcessId| run.roster.processes[process.index()].role == ProcessRole::Server;
+    let mut times = Vec::from_iter(run.history.iter().filter_map(|event| {
+        match event.kind {
+            EventKind::Trace(TraceEvent::Sent { source, target, label }) => {
+                (source == client && is_server(target) && !matches!(label, "close" | "shutdown"))
+                    .then_some(event.at)
+            }
+            _ => None,
+        }
+    }));
+    times.dedup();
+    times
 }

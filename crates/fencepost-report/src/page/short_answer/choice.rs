@@ -23,7 +23,7 @@ impl Verdict {
     }
 
     pub fn add_bug_searches(&mut self, job: &JobAnswer) {
-        let sentences = job.bug_searches.iter().map(crate::bugs::sentence).chain([self.reason.clone()]);
+        let sentences = job.bug_searches.iter().map(crate::ci::bugs::sentence).chain([self.reason.clone()]);
         Vec::from_iter(sentences).join(" ").trim_end().clone_into(&mut self.reason);
     }
 

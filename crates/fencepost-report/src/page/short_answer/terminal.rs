@@ -48,7 +48,7 @@ fn verdict(answer: &ShortAnswer<'_>, loaded: &LoadedRun) -> String {
     let Some(Verdict { headline, reason, .. }) = &answer.verdict else { return String::new() };
     let mut text = format!("{}\n", paint(HEAD, line(&format!("{headline}.")).trim_end()));
     text.extend((!reason.is_empty()).then(|| line(reason)));
-    let findings = loaded.answer.iter().flat_map(|it| &it.bug_searches).filter_map(crate::bugs::finding);
+    let findings = loaded.answer.iter().flat_map(|it| &it.bug_searches).filter_map(crate::ci::bugs::finding);
     text += &next_commands(5, findings.map(|it| it.next));
     text.extend(loaded.guard().map(|guard| review::terminal(guard, WIDTH)));
     text

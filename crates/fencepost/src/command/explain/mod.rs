@@ -105,7 +105,7 @@ fn explain_term(pages: &[Page], word: &str) -> Result<String, Refused> {
     // Accept spaces in place of hyphens, because reports print some terms that way.
     let name = word.trim().replace([' ', '_'], "-").to_lowercase();
     let singulars = ["s", "es"].into_iter().filter_map(|ending| name.strip_suffix(ending));
-    let lock = fencepost_scenario::usual_names::own_name(&name);
+    let lock = fencepost_scenario::own_name(&name);
     let mut meanings =
         std::iter::once(name.as_str()).chain(singulars).chain([&*lock]).map(|name| pages_of(pages, name));
     let Some(meant) = meanings.find(|meant| !meant.is_empty()) else {

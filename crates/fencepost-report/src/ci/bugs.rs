@@ -1,6 +1,6 @@
 //! Words the search that `compare` makes for the bugs of a user's own locks.
 
-use crate::ci::CiFinding;
+use super::finding::CiFinding;
 use crate::formatting::{counted, list};
 use fencepost_job::{BugSearch, LockBug};
 use fencepost_model::property_name::plain_description;
