@@ -6,19 +6,19 @@ use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{Plan, Span};
 use fencepost_scenario::{Adjustment, Variant, Vocabulary};
 use fencepost_sweep::selection::named_locks;
-use fencepost_sweep::{OutputFolder, Refused, ReplayError, StopFlag};
+use fencepost_sweep::{Harm, OutputFolder, Refused, ReplayError, StopFlag};
 use fencepost_verify::{Effort, SearchLimits, Subject, Tally, Verifier};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::num::NonZero;
 
-/// The effort of the test in a lock's template.
+/// The effort and the lease of the test in a lock's template.
 const LEAST_EFFORT: f64 = 0.1;
-const MOST_EFFORT: f64 = 0.5;
-/// The runs in a batch of that test. Waiting for a longer lease can take more steps, so that a batch has fewer.
-const USUAL_RUNS: u64 = 100;
+const TEMPLATE_LEASE: Span = Span::from_secs(2);
+/// A lock whose runs take many steps gets up to the default effort for this many.
+const LEAST_RUNS: u64 = 2_000;
 /// A longer lease is cut down to this. Faults are drawn in proportion to the lease, so it would only mean fewer runs.
-const LONGEST_LEASE: Span = Span::from_secs(15);
+pub(crate) const LONGEST_LEASE: Span = Span::from_secs(15);
 
 /// The result of the search for one lock's bugs.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -61,34 +61,24 @@ impl BugSearch {
         threads: usize,
         folder: OutputFolder<'_>,
     ) -> Result<BugSearch, ReplayError> {
-        let WhatIf { catalogue, runtime, stop } = what_if;
         let lock = row.lock.descriptor.name.to_owned();
         if let Some(plan) = fatal_plans.iter().find(|plan| plan.variant.lock == lock) {
             let found = FoundBug { property: WELL_BEHAVED, plan: plan.clone(), scenario: None };
             let bug = Some(found.save(&lock, folder)?);
             return Ok(BugSearch { lock, runs: 1, bug, is_unclear: false, is_halted: true });
         }
-        let variant =
-            with_short_lease(&row.lock, &catalogue.vocabulary()).unwrap_or_else(|| row.lock.clone());
-        let scenario = named_locks::alone(catalogue, &variant)?;
-        let subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
-        let verifier = Verifier::new(catalogue, &subject, runtime);
-        let limits = |effort| SearchLimits {
-            effort: Effort::times(effort).ok(),
-            partition: None,
-            jobs: NonZero::new(threads),
+        let search_with = |lease| {
+            let shortened = with_short_lease(&row.lock, lease, &what_if.catalogue.vocabulary());
+            search(what_if, shortened.as_ref().unwrap_or(&row.lock), threads)
         };
-        let least = verifier.batches(limits(LEAST_EFFORT)).expect("an effort has an end");
-        let is_enough = |tally: &Tally, batches| {
-            let is_thorough = batches >= least && tally.coverage.runs >= least * USUAL_RUNS;
-            is_thorough || tally.first.is_some() || stop.is_raised()
-        };
-        let tally = verifier.search(limits(MOST_EFFORT), &is_enough).map_err(ReplayError::Internal)?;
-        let found = FoundBug::worst(&verifier, &tally, stop).map_err(ReplayError::Internal)?;
+        let (mut tally, mut found) = search_with(TEMPLATE_LEASE)?;
+        // A lock may need a longer lease to work at all. Only harm to safety is a bug with any lease.
+        let is_unsafe = found.as_ref().is_some_and(|it| Harm::of_property(it.property) <= Harm::Exclusion);
+        if !is_unsafe && is_in_doubt(&tally) && row.lock.lease() > Some(TEMPLATE_LEASE) {
+            (tally, found) = search_with(LONGEST_LEASE)?;
+        }
         let bug = found.map(|it| it.save(&lock, folder)).transpose()?;
-        // A broken promise that did not show again is no pass either.
-        let is_unclear =
-            tally.unjudged.is_some() || tally.has_diverged || tally.first.is_some() || stop.is_raised();
+        let is_unclear = is_in_doubt(&tally) || what_if.stop.is_raised();
         Ok(BugSearch {
             lock,
             runs: tally.coverage.runs,
@@ -97,6 +87,30 @@ impl BugSearch {
             is_halted: tally.has_failing_code(),
         })
     }
+}
+
+fn search(
+    WhatIf { catalogue, runtime, stop }: WhatIf<'_>,
+    lock: &Variant,
+    threads: usize,
+) -> Result<(Tally, Option<FoundBug>), ReplayError> {
+    let scenario = named_locks::alone(catalogue, lock)?;
+    let subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
+    let verifier = Verifier::new(catalogue, &subject, runtime);
+    let limits = |effort| SearchLimits { effort, partition: None, jobs: NonZero::new(threads) };
+    let least = verifier.batches(limits(Effort::times(LEAST_EFFORT).ok())).expect("an effort has an end");
+    let is_enough = |tally: &Tally, batches| {
+        let is_thorough = batches >= least && tally.coverage.runs >= LEAST_RUNS;
+        is_thorough || tally.first.is_some() || stop.is_raised()
+    };
+    let tally = verifier.search(limits(Some(Effort::DEFAULT)), &is_enough).map_err(ReplayError::Internal)?;
+    let found = FoundBug::worst(&verifier, &tally, stop).map_err(ReplayError::Internal)?;
+    Ok((tally, found))
+}
+
+/// Whether the runs are no pass. A broken promise counts even if it does not show again.
+fn is_in_doubt(tally: &Tally) -> bool {
+    tally.unjudged.is_some() || tally.has_diverged || tally.first.is_some()
 }
 
 impl FoundBug {
@@ -127,13 +141,14 @@ impl FoundBug {
     }
 }
 
-pub(crate) fn with_short_lease(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
-    lock.lease().filter(|lease| *lease > LONGEST_LEASE)?;
-    let renewal = Span(LONGEST_LEASE.0 / 3);
+/// `None` unless the lock has a lease beyond `longest`, and takes that one.
+pub(crate) fn with_short_lease(lock: &Variant, longest: Span, vocabulary: &Vocabulary) -> Option<Variant> {
+    lock.lease().filter(|lease| *lease > longest)?;
+    let renewal = Span(longest.0 / 3);
     let renewed = |lock: Variant| {
         let adjusted =
             (lock.renewal() > Some(renewal)).then(|| lock.adjusted(Adjustment::Renewal(renewal), vocabulary));
         adjusted.flatten().unwrap_or(lock)
     };
-    renewed(lock.clone()).adjusted(Adjustment::Lease(LONGEST_LEASE), vocabulary).map(renewed)
+    renewed(lock.clone()).adjusted(Adjustment::Lease(longest), vocabulary).map(renewed)
 }

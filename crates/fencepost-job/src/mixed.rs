@@ -1,11 +1,11 @@
 //! Runs a lock under mixed faults, as `verify` draws them. The grid has only one kind of fault at a time.
 
-use crate::bugs::{FoundBug, with_short_lease};
+use crate::bugs::{FoundBug, LONGEST_LEASE, with_short_lease};
 use crate::kind::JobKind;
 use crate::margins::what_if::WhatIf;
 use crate::rows::{JobRow, USUAL_WORKLOAD};
 use crate::scenarios::times::Times;
-use fencepost_model::Span;
+use fencepost_model::{LockKind, Span};
 use fencepost_scenario::{Job, Variant};
 use fencepost_sweep::selection::named_locks;
 use fencepost_verify::{Effort, SearchLimits, Subject, Verifier};
@@ -14,6 +14,8 @@ use std::num::NonZero;
 
 /// A share of the default effort of `verify`.
 const EFFORT: f64 = 0.015;
+/// The same for code on tokio, whose default effort has fewer steps.
+const EFFORT_ON_TOKIO: f64 = 0.2;
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct MixedFaults {
@@ -34,7 +36,7 @@ pub struct MixedFaults {
 impl MixedFaults {
     /// `None` if the runs were stopped.
     pub fn of(WhatIf { catalogue, runtime, stop }: WhatIf<'_>, row: &JobRow) -> Option<MixedFaults> {
-        let short = with_short_lease(&row.lock, &catalogue.vocabulary());
+        let short = with_short_lease(&row.lock, LONGEST_LEASE, &catalogue.vocabulary());
         let lock = JobRow { lock: short.unwrap_or_else(|| row.lock.clone()), ..row.clone() }.simulated();
         let scenario = named_locks::alone(catalogue, &lock).ok()?;
         let mut subject = Subject::of(catalogue, &scenario, &scenario.variants[0]);
@@ -42,8 +44,9 @@ impl MixedFaults {
         // The usual job stands for any update of a row, so its runs have all workloads.
         let is_usual = row.kind() == JobKind::Row && row.workload() == USUAL_WORKLOAD;
         subject.job = Job { work, workload: (!is_usual).then(|| row.workload()), ..row.job };
+        let effort = if lock.kind == LockKind::TokioService { EFFORT_ON_TOKIO } else { EFFORT };
         let limits =
-            SearchLimits { effort: Effort::times(EFFORT).ok(), partition: None, jobs: NonZero::new(1) };
+            SearchLimits { effort: Effort::times(effort).ok(), partition: None, jobs: NonZero::new(1) };
         let verifier = Verifier::new(catalogue, &subject, runtime);
         let tally = verifier.search(limits, &|_, _| stop.is_raised());
         let own_tally = tally.as_ref().ok().filter(|_| catalogue.is_external(lock.descriptor.name));

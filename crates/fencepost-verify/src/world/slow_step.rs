@@ -66,11 +66,13 @@ pub(crate) fn with_slow_step(subject: &Subject, plan: &Plan, run: &RunResult, di
         Direction::To => plan.network.latency.max().saturating_mul(2) + SERVICE_TIME,
         _ => plan.network.latency.max(),
     };
+    // A client may repeat a step that takes long. Its copies are then slow too, or they get through.
+    let hold = if !is_overtaken && dice.one_in(2) { step + by } else { step };
     let who = Target::Named(run.roster.process(client).to_owned());
     let begins = at.since(Instant::START).saturating_sub(Span::from_micros(1));
     let fault =
         |name: &str, begins, what| PlannedFault { name: name.to_owned(), place: Placement::At(begins), what };
-    let mut faults = vec![fault("1", begins, Fault::Delay { who: who.clone(), by, direction, hold: step })];
+    let mut faults = vec![fault("1", begins, Fault::Delay { who: who.clone(), by, direction, hold })];
     if uses_whole_lease && !is_in_acquire {
         // A later extension would hide a wrong deadline of this one.
         let cut = Fault::Partition {
