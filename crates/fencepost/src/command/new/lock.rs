@@ -154,7 +154,7 @@ fn describe(folder: &Path, template: LockTemplate) -> String {
          \x20      cargo test\n\n\
          Then change the lock, and test again: each broken promise comes with its story.\n\
          For a longer search: cargo run --release -- verify\n\
-         For its margins:     cargo run --release -- compare\n\
+         For its margins:     cargo run -- compare\n\
          To run it on {real}\n"
     )
 }
