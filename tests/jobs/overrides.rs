@@ -58,10 +58,53 @@ fn only_the_places_that_may_set_the_key_count() {
         (prod, ", overrides = []", false),
         (prod, ", overrides = ['app-prod.yml']", true),
         (prod, ", overrides = ['misspelt.yml']", true),
+        (prod, ", overrides = ['app-*.yml']", true),
+        (prod, ", overrides = ['*', '!app-prod.yml']", false),
+        (prod, ", overrides = ['!app-prod.yml']", false),
+        (prod, ", overrides = ['!app-dev.yml']", true),
+        (elsewhere, ", overrides = ['*/values.yml']", true),
+        (elsewhere, ", overrides = ['*']", false),
         (elsewhere, "", false),
         (elsewhere, ", overrides = ['deploy/values.yml']", true),
     ] {
         assert_eq!(has_second_place(&[file], more_keys, "2s"), counts, "{file:?}{more_keys}");
+    }
+}
+
+#[test]
+fn listed_places_count_for_a_value_in_source_code() {
+    let read = |reference: &str, seconds: u32| {
+        let project = project();
+        edit(&project, FILE, REFERENCE, &format!("{{ from = 'app/base.py', unit = 's', {reference} }}"));
+        project.write("app/base.py", "TTL = 3\nLEASE = os.environ.get('EXPORT_MS', 3)");
+        project.write("app/production.py", format!("from .base import *\nTTL = {seconds}"));
+        project.write("deploy/values.yaml", format!("env:\n  TTL: {seconds}\n  millis: {seconds}000"));
+        project.write("deploy/prod.env", format!("EXPORT_MS={seconds}"));
+        let job = LoadedJob::read(&CATALOGUE.vocabulary(), &project.path(FILE)).ok()?;
+        Some((job.placed_locks().len() - 1, job.unchecked.len()))
+    };
+    for reference in [
+        "key = 'TTL', overrides = ['app/production.py']",
+        "key = 'TTL', overrides = ['app/*']",
+        "key = 'TTL', overrides = ['deploy/values.yaml']",
+        "key = 'LEASE', overrides = ['deploy/*']",
+        "pattern = 'TTL = (.*)', overrides = ['app/production.py']",
+        "pattern = 'TTL = (.*)', overrides = [{ from = 'deploy/values.yaml', key = 'env.millis', unit = 'ms' }]",
+    ] {
+        assert_eq!(
+            [2, 3].map(|seconds| read(reference, seconds)),
+            [Some((1, 0)), Some((0, 0))],
+            "{reference}"
+        );
+    }
+    for (reference, expected) in [
+        ("key = 'TTL'", Some((0, 0))),
+        ("key = 'TTL', overrides = ['app/misspelt.py']", Some((0, 1))),
+        ("pattern = 'TTL = (.*)', overrides = ['deploy/values.yaml']", Some((0, 1))),
+        ("key = 'TTL', overrides = ['misspelt/*']", None),
+        ("key = 'TTL', overrides = [{ from = 'deploy/values.yaml', key = 'misspelt' }]", None),
+    ] {
+        assert_eq!(read(reference, 2), expected, "{reference}");
     }
 }
 

@@ -78,6 +78,17 @@ fn advice_files_are_listed_as_jobs_and_files_of_other_tools_are_not() {
 }
 
 #[test]
+fn a_job_file_is_listed_in_a_scoped_package_and_with_a_syntax_error() {
+    let project = TempProject::new();
+    project.write("packages/@acme/lock.toml", "lock = 'redis'\njob.work = '1s'");
+    project.write("broken.toml", "lock = { preset = 'redis-py'\n[job]\nlease = 30s");
+    project.write("template.toml", "[package]\nname = {{ name }}");
+    project.write("scenario.toml", "title = 't'\nlock = redis");
+    assert_eq!(project.run("list jobs").stdout, "broken.toml\npackages/@acme/lock.toml\n");
+    project.run("compare broken.toml").expect(254, &["broken.toml"]);
+}
+
+#[test]
 fn only_a_stored_run_hides_the_job_files_in_its_folder() {
     let project = TempProject::new();
     project.run("run pause-past-lease/fenced --seeds 1 --out stored").expect(0, &[]);

@@ -120,7 +120,7 @@ use std::collections::BTreeMap;
 /// The newest value of the key `format` in a scenario file.
 pub const SCENARIO_FORMAT: u32 = 8;
 /// The newest value of the key `format` in an advice file.
-pub const ADVICE_FORMAT: u32 = 4;
+pub const ADVICE_FORMAT: u32 = 5;
 
 /// The locks, workloads, presets and properties that a scenario file may name.
 #[derive(Clone, Default)]

@@ -3,6 +3,7 @@
 use fencepost_model::bad_bytes;
 use serde::{Deserialize, Serialize};
 use std::fmt;
+use std::path::Path;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -15,10 +16,23 @@ pub(super) struct Reference {
     pub unit: Option<String>,
     /// The 1-based number of the only document of the file that counts.
     pub document: Option<usize>,
-    /// The files in which a second value counts; `None` for `from` and the configuration files beside it.
-    pub overrides: Option<Vec<String>>,
+    /// The places in which a second value counts; `None` for `from` and the configuration files beside it.
+    overrides: Option<Vec<Listed>>,
     /// The application's own value if the file lacks the key.
     pub default: Option<String>,
+}
+
+/// An entry of `overrides`.
+#[derive(Deserialize)]
+#[serde(
+    untagged,
+    expecting = "an entry of `overrides` is a path, or a table with `from` and `key` or `pattern`"
+)]
+enum Listed {
+    /// A path, which may have `*` in it, and `!` before it.
+    Files(String),
+    /// A place that has another name for the value.
+    Own(Reference),
 }
 
 #[derive(Clone, Copy)]
@@ -30,6 +44,23 @@ pub(super) enum Selector<'a> {
 }
 
 impl Reference {
+    /// The paths under `overrides`; `None` without that key.
+    #[cfg(feature = "full")]
+    pub fn listed_files(&self) -> Option<Vec<&str>> {
+        let listed = self.overrides.as_ref()?.iter();
+        Some(
+            listed.filter_map(|it| if let Listed::Files(path) = it { Some(&**path) } else { None }).collect(),
+        )
+    }
+
+    /// The entries of `overrides` that name their own key or pattern.
+    pub fn listed_references(&self) -> impl Iterator<Item = &Reference> {
+        self.overrides
+            .iter()
+            .flatten()
+            .filter_map(|it| if let Listed::Own(own) = it { Some(own) } else { None })
+    }
+
     /// `None` unless there is either a key or a pattern.
     pub fn selector(&self) -> Option<Selector<'_>> {
         match (&self.key, &self.pattern) {
@@ -55,6 +86,16 @@ pub struct Place {
     pub line: usize,
     /// The name of the key in that file.
     pub key: String,
+}
+
+impl Place {
+    /// The name of its file without the ending, to tell it from another place.
+    pub(super) fn label(&self) -> String {
+        let stem = Path::new(&self.file).file_stem().unwrap_or_default().to_string_lossy().to_lowercase();
+        let words = stem.split(|it: char| !it.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+        let label = Vec::from_iter(words).join("-");
+        if label.is_empty() { "other".to_owned() } else { label }
+    }
 }
 
 /// The values that an application's files give to one key.

@@ -2,7 +2,7 @@
 
 use super::keys::{Entry, entries};
 use super::reference::{OtherPlace, Place, Problem, Reading, Reference};
-use super::typed_value::{kind_of, typed};
+use super::typed_value::{ValueKind, kind_of, typed};
 use crate::Refused;
 use fencepost_model::bad_bytes;
 use fencepost_scenario::{Diagnostic, Diagnostics, Vocabulary};
@@ -10,7 +10,7 @@ use serde::Deserialize;
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 use std::path::Path;
-use toml_edit::{InlineTable, Value};
+use toml_edit::{InlineTable, TableLike, Value};
 
 const EXAMPLE: &str = "write `{ from = \"application.yml\", key = \"lock.lease\" }` as the value";
 
@@ -139,41 +139,16 @@ impl ReadReference {
     fn of(path: &Path, text: &str, entry: Entry, vocabulary: &Vocabulary) -> Result<ReadReference, Problem> {
         let Entry { path: keys, item, .. } = entry;
         let span = item.span().unwrap_or_default();
-        let invalid = |why: &str| Problem::new(format!("`{}` is not valid: {why}", keys.join(".")), EXAMPLE);
         let reference =
             toml::de::ValueDeserializer::parse(&text[span.clone()]).and_then(Reference::deserialize);
-        let reference = reference.map_err(|error| invalid(error.message()))?;
-        let selector = reference.selector().ok_or_else(|| invalid("it needs either `key` or `pattern`"))?;
-
-        let folder = path.with_file_name("");
-        let source = format!("{selector} in `{}`", folder.join(reference.from.replace('\\', "/")).display());
-        let of_source = |Problem { why, help }| Problem { why: format!("{source} {why}"), help };
-        let Reading { text, mut place, note, others } =
-            read(&folder, &reference, selector).map_err(of_source)?;
+        let reference = reference.map_err(|error| invalid(&keys, error.message()))?;
         let kind = kind_of(&keys, vocabulary);
-        let value_of = |text: &str, place: &Place| match text.contains(bad_bytes::MARK) {
-            true => Err(Problem::of_bad_bytes(place.line)),
-            false => typed(text, &reference, kind),
-        };
-        let value = value_of(&text, &place).map_err(of_source)?;
-        if place.key.is_empty() {
-            place.key = keys.join(".");
-        }
-        let mut read = ReadReference {
-            spelling: spelling(&item),
-            named: PlacedValue { value, place },
-            overrides: BTreeMap::new(),
-            unreadable: Vec::new(),
-            keys,
-            span,
-            source,
-            note,
-        };
-        for OtherPlace { label, place, text } in others {
-            match text.and_then(|text| value_of(&text, &place)) {
-                Ok(value) => read.add_override(&label, PlacedValue { value, place }),
-                Err(Problem { why, .. }) => read.unreadable.push(UncheckedPlace { place, why }),
-            }
+        let found = FoundValues::of(&path.with_file_name(""), &reference, &keys, kind)?;
+        let FoundValues { source, named, note, others, unreadable } = found;
+        let (spelling, overrides) = (spelling(&item), BTreeMap::new());
+        let mut read = ReadReference { spelling, named, overrides, unreadable, keys, span, source, note };
+        for (label, other) in others {
+            read.add_override(&label, other);
         }
         Ok(read)
     }
@@ -190,17 +165,82 @@ impl ReadReference {
     }
 }
 
+/// The values that one reference leads to, with those of the references under its `overrides`.
+struct FoundValues {
+    source: String,
+    named: PlacedValue,
+    note: Option<String>,
+    /// Each with the label of its place.
+    others: Vec<(String, PlacedValue)>,
+    unreadable: Vec<UncheckedPlace>,
+}
+
+impl FoundValues {
+    /// `keys` is the place of the reference in the job file. The `why` of an error is a whole message.
+    fn of(
+        folder: &Path,
+        reference: &Reference,
+        keys: &[String],
+        kind: ValueKind,
+    ) -> Result<FoundValues, Problem> {
+        let selector =
+            reference.selector().ok_or_else(|| invalid(keys, "it needs either `key` or `pattern`"))?;
+        let source = format!("{selector} in `{}`", folder.join(reference.from.replace('\\', "/")).display());
+        let of_source = |Problem { why, help }| Problem { why: format!("{source} {why}"), help };
+        let Reading { text, place, note, others } = read(folder, reference, selector).map_err(of_source)?;
+        let named_place = |place: Place| match place.key.is_empty() {
+            true => Place { key: keys.join("."), ..place },
+            false => place,
+        };
+        let value_of = |text: &str, place: &Place| match text.contains(bad_bytes::MARK) {
+            true => Err(Problem::of_bad_bytes(place.line)),
+            false => typed(text, reference, kind),
+        };
+        let value = value_of(&text, &place).map_err(of_source)?;
+        let named = PlacedValue { value, place: named_place(place) };
+        let mut found = FoundValues { source, named, note, others: Vec::new(), unreadable: Vec::new() };
+        for OtherPlace { label, place, text } in others {
+            let place = named_place(place);
+            match text.and_then(|text| value_of(&text, &place)) {
+                Ok(value) => found.others.push((label, PlacedValue { value, place })),
+                Err(Problem { why, .. }) => found.unreadable.push(UncheckedPlace { place, why }),
+            }
+        }
+        for listed in reference.listed_references() {
+            let FoundValues { named, others, unreadable, .. } = FoundValues::of(folder, listed, keys, kind)?;
+            found.others.push((named.place.label(), named));
+            found.others.extend(others);
+            found.unreadable.extend(unreadable);
+        }
+        Ok(found)
+    }
+}
+
+fn invalid(keys: &[String], why: &str) -> Problem {
+    Problem::new(format!("`{}` is not valid: {why}", keys.join(".")), EXAMPLE)
+}
+
 fn spelling(item: &toml_edit::Item) -> String {
-    let entries = item.as_table_like().into_iter().flat_map(|table| table.iter());
-    let plain = |value: &Value| match value {
-        Value::Array(all) => Value::from_iter(all.iter().filter_map(Value::as_str)),
-        _ => value.as_str().map_or_else(|| value.clone().decorated("", ""), Value::from),
+    item.as_table_like().map(plain_table).unwrap_or_default().to_string()
+}
+
+fn plain_table(table: &dyn TableLike) -> InlineTable {
+    let plain = |(key, item): (&str, &toml_edit::Item)| {
+        Some((key.to_owned(), plain(&item.clone().into_value().ok()?)))
     };
-    let mut table =
-        InlineTable::from_iter(entries.filter_map(|(key, it)| Some((key, plain(it.as_value()?)))));
+    let mut table = InlineTable::from_iter(table.iter().filter_map(plain));
     table.sort_values();
     table.fmt();
-    table.to_string()
+    table
+}
+
+/// The value without its layout.
+fn plain(value: &Value) -> Value {
+    match value {
+        Value::Array(all) => Value::from_iter(all.iter().map(plain)),
+        Value::InlineTable(table) => plain_table(table).into(),
+        _ => value.as_str().map_or_else(|| value.clone().decorated("", ""), Value::from),
+    }
 }
 
 /// A table of pauses has the key `from` too, for its log.

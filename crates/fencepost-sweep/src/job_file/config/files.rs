@@ -1,4 +1,4 @@
-//! An application's file with its settings, and the files beside it that may set the same key.
+//! An application's file with its settings, and the other files that may set the same key.
 
 use super::formats::{Format, Setting};
 use super::placeholder::names_in;
@@ -7,7 +7,6 @@ use crate::job_file::reference::{Place, Problem};
 use fencepost_model::bad_bytes::MARK;
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
-use std::{fs, io};
 
 /// The most lines that are tried to find that of a value.
 const MOST_LINES: usize = 50;
@@ -72,20 +71,6 @@ fn letters(text: &str) -> String {
     text.chars().filter(|it| it.is_alphanumeric()).flat_map(char::to_lowercase).collect()
 }
 
-/// The configuration files in the folder of `path`, without that file.
-pub(super) fn beside(path: &Path) -> io::Result<Vec<PathBuf>> {
-    let folder = path.with_file_name("");
-    let mut all = Vec::new();
-    for entry in fs::read_dir(Path::new(".").join(&folder))? {
-        let other = folder.join(entry?.file_name());
-        if Format::of(&other).is_some() && other.file_name() != path.file_name() && other.is_file() {
-            all.push(other);
-        }
-    }
-    all.sort();
-    Ok(all)
-}
-
 /// Adds those of the `candidates` to `files` that may set one of the `names`, or a placeholder in its value.
 /// Returns those that may do so, and cannot be read.
 pub(super) fn add_relevant(
@@ -127,7 +112,10 @@ fn read_if_relevant(path: &Path, names: &BTreeSet<String>) -> Result<Option<Conf
     };
     let help = "name `.yml`, `.yaml`, `.toml`, `.json`, `.properties` or `.env` files under `overrides`";
     match Format::of(path) {
-        None => Err(Problem::new("cannot be read: the format is not known", help)),
+        None => Err(Problem::new(
+            "cannot be read: the format is not known, so write `{ from = FILE, key = NAME }` for it",
+            help,
+        )),
         Some(_) if !names.iter().any(is_mentioned) => Ok(None),
         Some(format) => ConfigFile::parse(path, text, format).map(|file| Some(file).filter(|it| !is_job(it))),
     }

@@ -4,6 +4,7 @@
 
 mod files;
 mod formats;
+mod listing;
 mod placeholder;
 mod yaml;
 
@@ -12,9 +13,10 @@ use super::source;
 use fencepost_scenario::nearest;
 use files::{ConfigFile, is_spelling_of};
 use formats::{Format, Setting};
+use listing::{in_folder, is_same_file};
 use placeholder::{Placeholder, is_unfilled, names_in};
 use std::collections::BTreeSet;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 /// The most values that are looked at for one key. It also ends circles of placeholders.
 const MOST_VALUES: usize = 200;
@@ -28,16 +30,32 @@ pub(super) fn read(folder: &Path, reference: &Reference, selector: Selector<'_>)
         Selector::Pattern(_) => "",
     };
     let mut files = vec![named_file(&path, selector)?];
-    let candidates = match &reference.overrides {
-        Some(listed) => listed.iter().map(|name| in_folder(folder, name)).collect(),
-        None => [vec![path.clone()], files::beside(&path).map_err(unlisted_folder)?].concat(),
-    };
-    let (own, candidates): (Vec<_>, Vec<_>) = candidates.into_iter().partition(|it| *it == path);
-    // A name in source code is no key of the configuration.
-    let names = BTreeSet::from_iter((!files[0].is_source()).then(|| key.to_owned()));
-    let unreadable = files::add_relevant(&mut files, candidates, names);
+    let listed = reference.listed_files();
+    let candidates = listing::candidates(folder, &path, listed.as_deref())?;
+    let (own, mut candidates): (Vec<_>, Vec<_>) =
+        candidates.into_iter().partition(|it| is_same_file(it, &path));
+    let is_source = files[0].is_source();
+    let mut unreadable = Vec::new();
+    if is_source && listed.is_some() {
+        candidates.retain(|other| match listed_beside_source(&files[0], other, selector) {
+            Ok(None) => true,
+            Ok(Some(file)) => {
+                files.push(file);
+                false
+            }
+            Err(problem) => {
+                unreadable.push((other.clone(), problem));
+                false
+            }
+        });
+    }
+    // A name in source code is no key of the configuration beside it, unless the job file says so.
+    let searches_key = !is_source || listed.is_some();
+    let names = BTreeSet::from_iter(Some(key.to_owned()).filter(|key| searches_key && !key.is_empty()));
+    unreadable.extend(files::add_relevant(&mut files, candidates, names));
 
-    let application = Application { files: &files, reference, key, searches_named_file: !own.is_empty() };
+    let application =
+        Application { files: &files, reference, key, searches_key, searches_named_file: !own.is_empty() };
     let mut reading = application.read()?;
     reading.others.extend(unreadable.into_iter().map(|(path, problem)| OtherPlace {
         label: String::new(),
@@ -47,15 +65,25 @@ pub(super) fn read(folder: &Path, reference: &Reference, selector: Selector<'_>)
     Ok(reading)
 }
 
-fn in_folder(folder: &Path, name: &str) -> PathBuf {
-    folder.join(name.replace('\\', "/"))
-}
-
-fn unlisted_folder(error: std::io::Error) -> Problem {
-    Problem::new(
-        format!("lies in a folder that cannot be listed: {error}"),
-        "name the files under `overrides`",
-    )
+/// Reads a file under `overrides` of a value in source code. `None` if it has to be searched as configuration.
+fn listed_beside_source(
+    named: &ConfigFile,
+    path: &Path,
+    selector: Selector<'_>,
+) -> Result<Option<ConfigFile>, Problem> {
+    let is_alike = Format::of(path).is_none() || path.extension() == named.path.extension();
+    if is_alike {
+        return named_file(path, selector).map(Some);
+    }
+    let has_placeholder = named.settings.iter().any(|it| names_in(&it.value).next().is_some());
+    match selector {
+        Selector::Pattern(_) if !has_placeholder => {
+            let why =
+                "the pattern names no key to look for there, so write `{ from = FILE, key = KEY }` for it";
+            Err(Problem::new(why, "name the key in the entry of `overrides`"))
+        }
+        _ => Ok(None),
+    }
 }
 
 /// A pattern reads any file as source code.
@@ -97,6 +125,8 @@ struct Application<'a> {
     files: &'a [ConfigFile],
     reference: &'a Reference,
     key: &'a str,
+    /// Whether other settings with the name of the key count.
+    searches_key: bool,
     /// Whether a second value in the named file counts.
     searches_named_file: bool,
 }
@@ -108,8 +138,9 @@ impl Application<'_> {
         };
         let is_named = |id: &SettingId| id.file == 0 && self.setting(*id).key == self.key;
         let named = self.all().filter(is_in_document).find(is_named);
-        let others = self.spellings_of(self.key).filter(is_in_document).filter(|id| Some(*id) != named);
-        let others = others.filter(|_| !self.files[0].is_source());
+        let of_pattern = self.all().filter(|id| self.key.is_empty() && self.files[id.file].is_source());
+        let others = self.spellings_of(self.key).filter(|_| self.searches_key).chain(of_pattern);
+        let others = others.filter(is_in_document).filter(|id| Some(*id) != named);
         let mut fillings = self.fillings(named.into_iter().chain(others).collect())?.into_iter();
 
         let mut reading = match named.and_then(|_| fillings.next()) {

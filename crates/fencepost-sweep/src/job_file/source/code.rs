@@ -39,7 +39,7 @@ impl Code {
         let continuing = if extension == "py" { "=+-*/,." } else { "=+-*/,.:" };
 
         let (mut code, mut line) = (Code::default(), 1);
-        let (mut brackets, mut gap) = (Vec::new(), None);
+        let (mut brackets, mut gap, mut last) = (Vec::new(), None, "");
         for parts in tokens.captures_iter(source) {
             let token = &parts[0];
             if parts.name("gap").is_some() {
@@ -59,6 +59,8 @@ impl Code {
                 }
                 let whole = parts.get(0).expect("a match has group 0").as_str();
                 match whole {
+                    // In Go, these brackets hold one declaration on each line.
+                    "(" if extension == "go" && ["const", "var"].contains(&last) => brackets.push("{"),
                     "(" | "[" | "{" => brackets.push(whole),
                     ")" | "]" | "}" => {
                         brackets.pop();
@@ -67,6 +69,7 @@ impl Code {
                     _ => {}
                 }
                 code.push(token, line, parts.name("string").is_some());
+                last = whole;
             }
             line += token.matches('\n').count();
         }

@@ -115,7 +115,7 @@ impl<'a> Parser<'a> {
 
     fn arguments(&mut self) -> Option<Vec<Argument<'a>>> {
         let mut all = Vec::new();
-        while !matches!(self.rest, [] | [")", ..]) && (all.is_empty() || self.take(&[","]).is_some()) {
+        while !matches!(self.rest, [] | [")" | "}", ..]) && (all.is_empty() || self.take(&[","]).is_some()) {
             let mut name = None;
             if let [word, "=" | ":", rest @ ..] = self.rest {
                 (name, self.rest) = (Some(*word), rest);
@@ -181,7 +181,17 @@ impl<'a> Parser<'a> {
         let (mut owner, mut name) = (None, self.word()?);
         loop {
             if self.take(&["("]).is_some() {
-                return call(name, &self.rest_of_call()?);
+                let arguments = self.rest_of_call()?;
+                return if reads_variable(owner, name) {
+                    variable(&arguments)
+                } else {
+                    call(name, &arguments)
+                };
+            }
+            // Kubernetes wraps a duration: `metav1.Duration{Duration: VALUE}`.
+            if name == "Duration" && self.take(&["{"]).is_some() {
+                let [Argument { value, .. }] = &self.arguments()?[..] else { return None };
+                return self.take(&["}"]).map(|_| value.clone());
             }
             if let Some(value) = self.constant(owner, name) {
                 return Some(value);
@@ -210,6 +220,16 @@ fn single_value(arguments: &[Argument<'_>]) -> Option<Value> {
         }
         _ => None,
     }
+}
+
+fn reads_variable(owner: Option<&str>, function: &str) -> bool {
+    matches!((owner, function), (Some("environ"), "get") | (Some("ENV"), "fetch") | (_, "getenv"))
+}
+
+/// An environment variable with a default, as the placeholder that a configuration file would have.
+fn variable(arguments: &[Argument<'_>]) -> Option<Value> {
+    let [Argument { value: Value::Text(name), .. }, default] = arguments else { return None };
+    Some(Value::Text(format!("${{{name}:{}}}", default.value.clone().into_text())))
 }
 
 fn call(function: &str, arguments: &[Argument<'_>]) -> Option<Value> {

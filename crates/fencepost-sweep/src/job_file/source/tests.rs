@@ -33,6 +33,7 @@ fn the_usual_spellings_of_a_duration_are_read() {
         ("a.ts", "const options = { 'ttl': ms('30s') };"),
         ("a.php", "$options = ['ttl' => '30 seconds'];"),
         ("a.ex", "Lock.acquire(ttl: :timer.seconds(30))"),
+        ("a.go", "var ttl = metav1.Duration{Duration: 30 * time.Second}"),
         ("a.go", "const ttl = half / 2; const half = 1 * time.Minute"),
     ] {
         assert_eq!(read_as(file, text, Selector::Key("ttl")), "30s in 1", "{text}");
@@ -64,6 +65,8 @@ fn layout_comments_and_other_uses_of_the_name_change_nothing() {
         ),
         ("A.java", "x.ttl(\r\n  Duration\r\n    .ofSeconds(30),\r\n)\r\nif (ttl == 5 || ttl >= 6) {}", 2),
         ("a.py", "'''\nttl: in seconds\n'''\nttl = '30s'  # ttl = 1\nif ttl:\n    x = 5\nf(ttl=self.ttl)", 4),
+        ("a.go", "const (\n\tttl = time.Minute /\n\t\t2\n\tretries = 3\n)", 2),
+        ("a.go", "var (\n\thalf = 15\n\tttl = time.Duration(\n\t\thalf) * 2 * time.Second\n\tx = 3\n)", 3),
         ("A.java", "\nString MOST = \"PT30S\";\n@Lock(ttl = MOST)", 2),
         ("a.php", "# $ttl = 1;\n#[Lock(ttl: '30s')]\nlog('ttl = 5');\n$this->ttl = $ttl;", 2),
     ] {
