@@ -3,6 +3,10 @@
 use super::option::{FLAG, TIME, conflict};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
+/// The time until the health check of HTTP/2 closes a silent connection: a ping after 30 s, and 15 s for its answer.
+/// Source: `pkg/util/net/http.go` of apimachinery.
+const SILENT_CONNECTION: Span = Span::from_secs(45);
+
 pub(super) const PRESET: Preset = Preset {
     name: "client-go",
     about: "`leaderelection` of Kubernetes' `client-go`; by default a lease of 15 s, and a leader that stops after \
@@ -21,6 +25,9 @@ pub(super) const PRESET: Preset = Preset {
         "RetryPeriod" = Span::from_secs(2), TIME => "renew = RetryPeriod";
         /// whether a leader that stops releases the lease
         "ReleaseOnCancel" = false, FLAG => "release = release-first = ReleaseOnCancel";
+        /// whether this function or controller-runtime makes the lock; only they give its requests a time-out
+        "NewFromKubeconfig" = false, FLAG
+            => "false: acquire-timeout = 45s, after which HTTP/2 closes a silent connection";
         /// not an option of the library: whether `OnStoppedLeading` stops your work, instead of only logging
         "stops-leading" = true, FLAG => "loss-notice";
     },
@@ -30,6 +37,7 @@ pub(super) const PRESET: Preset = Preset {
     not_modelled: &[
         "a process keeps its identity from one election to the next; in the model, each acquire has a new one",
         "the API server between client and etcd, with its caches and priorities",
+        "without `NewFromKubeconfig`, one renewal can wait for all of `RenewDeadline`; the model asks again after half",
         Preset::MAY_HIDE_HARM,
         "the library only cancels a context; with `stops-leading`, the model stops your work at once",
     ],
@@ -55,7 +63,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         return Err(conflict("LeaseDuration", why, "raise it, or lower `RenewDeadline`"));
     }
     let timeout = Span(deadline.0 / 2).clamp(Span::from_secs(1), Span::from_secs(3600));
-    let settings = vec![
+    let mut settings = vec![
         ("ttl", stored_lease(options).max(Span::from_millis(1)).into()),
         ("renew-deadline", deadline.into()),
         ("renew", retry.into()),
@@ -64,6 +72,9 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("release-first", options.flag("ReleaseOnCancel").into()),
         ("release", options.flag("ReleaseOnCancel").into()),
     ];
+    if !options.flag("NewFromKubeconfig") {
+        settings.push(("acquire-timeout", SILENT_CONNECTION.into()));
+    }
     Ok(MappedSettings { lock: "kubernetes", settings })
 }
 
@@ -74,6 +85,12 @@ fn warnings(options: &Settings) -> Vec<String> {
         "your work has to stop when the lease is lost: end the process in `OnStoppedLeading`, as controller-runtime does"
             .to_owned(),
     ];
+    if !options.flag("NewFromKubeconfig") {
+        warnings.push(
+            "an acquire has no time-out, so a late answer makes a second leader: create the lock with `NewFromKubeconfig`"
+                .to_owned(),
+        );
+    }
     if options.flag("ReleaseOnCancel") {
         warnings.push("with `ReleaseOnCancel`, a leader that is cut off tries to release the lease before it stops your work".to_owned());
     }

@@ -29,8 +29,8 @@ pub(super) const PRESET: Preset = Preset {
         /// as on the same machine. Otherwise it runs on another machine, and only the `SessionTTL` ends a
         /// session
         "agent-fails-too" = true, FLAG
-            => "monitor-timeout = 30s, because an agent that is cut off answers so late; false: 196s, and \
-                node-check as without `NodeChecks`";
+            => "monitor-timeout = acquire-timeout = 30s, because an agent that is cut off answers so late; false: \
+                196s, and node-check as without `NodeChecks`";
         /// how many errors in a row do not count as a loss of the lock
         "MonitorRetries" = 0, number(0, 1_000) => "monitor-retries = MonitorRetries";
         /// pause before each of the `MonitorRetries`
@@ -85,6 +85,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("lock-delay", delay.into()),
         ("behavior", options.word("Behavior").into()),
         ("monitor-timeout", time_to_notice(options).into()),
+        ("acquire-timeout", time_to_notice(options).into()),
         ("monitor-retries", options.number("MonitorRetries").into()),
         ("monitor-retry-time", pause.into()),
         ("loss-notice", options.flag("watches-channel").into()),
@@ -101,7 +102,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     if !options.flag("watches-channel") {
         warnings.push(
             "nobody stops your work when the lock is lost: watch the channel that `Lock` returns, and have the resource \
-             compare the `LockIndex` of the key as a fencing token"
+             compare the `ModifyIndex` of the key as a fencing token"
                 .to_owned(),
         );
     }
@@ -114,8 +115,7 @@ fn warnings(options: &Settings) -> Vec<String> {
     }
     if options.word("Behavior") == "delete" {
         warnings.push(
-            "the `LockIndex` starts again when the key is deleted, so it is not a fencing token: use the behavior `release`, \
-             or the `ModifyIndex`"
+            "the `LockIndex` starts again when the key is deleted, so it is not a fencing token: use the `ModifyIndex`"
                 .to_owned(),
         );
     }

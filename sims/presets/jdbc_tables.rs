@@ -18,7 +18,7 @@ pub(super) const SHEDLOCK: Preset = Preset {
         /// shortest time for which the lock is kept, in milliseconds if it has no unit
         "lockAtLeastFor" = Span::ZERO, TIME => "min-hold = lockAtLeastFor";
         /// whether the database's clock decides the expiry
-        "usingDbTime" = false, FLAG => "clock = server, or else client";
+        "usingDbTime" = false, FLAG => "clock = server, or else client and release-writes-time";
         /// whether this wrapper renews the lease
         "KeepAliveLockProvider" = false, FLAG
             => "renew = lockAtMostFor / 2, renew-checks-clock; the first error ends the renewal";
@@ -26,16 +26,12 @@ pub(super) const SHEDLOCK: Preset = Preset {
     },
     older_defaults: &[],
     convert: shedlock,
-    warnings: |options| match options.flag("usingDbTime") {
-        true if options.flag("KeepAliveLockProvider") => vec![RENEWAL_BY_CLIENT_CLOCK.to_owned()],
-        true => Vec::new(),
-        false => vec![format!("{CLIENT_CLOCKS}; `usingDbTime()` avoids that")],
-    },
+    warnings: shedlock_warnings,
     not_modelled: &[
         "the library skips a task whose lock is taken; in the model, others ask a hundred times during a lease",
         "a connection pool may wait for the database, so that a renewal gets over a short restart",
         Preset::MAY_HIDE_HARM,
-        "the library waits for a slow grant without a time-out, and never renews an expired row",
+        "the library never renews an expired row",
         "the row names only the host, so a late release can free the lock of another task there",
     ],
 };
@@ -70,7 +66,6 @@ pub(super) const SPRING: Preset = Preset {
          keeps others waiting",
         "`renewLock` throws if the lock is lost; the model assumes that your work goes on",
         Preset::MAY_HIDE_HARM,
-        "the library waits for a slow grant without a time-out; the model gives up after 500 ms",
         "a process has one id for all acquires, so a late release can free its next lock",
     ],
 };
@@ -80,6 +75,22 @@ const CLIENT_CLOCKS: &str = "each client compares the expiry with its own clock,
 
 const RENEWAL_BY_CLIENT_CLOCK: &str = "`KeepAliveLockProvider` stops renewing if the client's clock jumps ahead by half \
                                        of `lockAtMostFor`, even with `usingDbTime()`: count that clock in `clock.step`";
+
+const TICK_BY_DATABASE_CLOCK: &str = "with `usingDbTime()`, a machine with a slow clock runs a short tick again, unless \
+                                      `lockAtLeastFor` is longer than the difference between the clocks";
+
+fn shedlock_warnings(options: &Settings) -> Vec<String> {
+    if !options.flag("usingDbTime") {
+        return vec![format!(
+            "{CLIENT_CLOCKS}; `usingDbTime()` avoids that, but a tick then needs `lockAtLeastFor`"
+        )];
+    }
+    let warnings = [
+        (options.flag("KeepAliveLockProvider"), RENEWAL_BY_CLIENT_CLOCK),
+        (options.span("lockAtLeastFor") == Span::ZERO, TICK_BY_DATABASE_CLOCK),
+    ];
+    warnings.into_iter().filter(|(applies, _)| *applies).map(|(_, warning)| warning.to_owned()).collect()
+}
 
 fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let (ttl, renews) = (options.span("lockAtMostFor"), options.flag("KeepAliveLockProvider"));
@@ -92,6 +103,7 @@ fn shedlock(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     }
     let settings = vec![
         ("clock", if options.flag("usingDbTime") { "server" } else { "client" }.into()),
+        ("release-writes-time", (!options.flag("usingDbTime")).into()),
         ("renew", if renews { Span(ttl.0 / 2) } else { Span::ZERO }.into()),
         ("renew-checks-clock", renews.into()),
         ("min-hold", options.span("lockAtLeastFor").into()),

@@ -47,8 +47,7 @@ pub(super) const PRESET: Preset = Preset {
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
-        "the library goes on as soon as a majority has answered; the model waits for every server, up to its time-out, \
-         except in the renewals of `using`",
+        "version 5 goes on as soon as a majority has answered; the model gives the others a hundredth of `duration`",
         "if connections are refused, ioredis reconnects after 50 ms, 100 ms, 150 ms and so on; the model retries \
          after `retryDelay`. With `using` and a duration of 8 s, the real library survived an outage of 500 ms, but \
          not one of 560 ms",
@@ -65,7 +64,7 @@ pub(super) const PRESET: Preset = Preset {
 const LIBRARY_VERSION: PresetOption = version(
     &[("5", "5"), ("4", "4: without `using`")],
     || "5".into(),
-    "whether there is `using`; in version 5, late-grant = true",
+    "whether there is `using`; in version 5, late-grant = true and waits-for-all = false",
 );
 
 /// Time that the library subtracts from the duration, in addition to the drift.
@@ -113,6 +112,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             ]);
         }
         settings.push(("node-timeout", timeout));
+        settings.push(("waits-for-all", (options.word(VERSION) == "4").into()));
         return Ok(on_independent_servers(options, settings));
     }
     settings.extend([
@@ -132,9 +132,19 @@ fn validity(options: &Settings) -> Span {
     duration.saturating_sub(duration.millionths(options.number("driftFactor"))).saturating_sub(PRECISION)
 }
 
+fn warnings(options: &Settings) -> Vec<String> {
+    let mut warnings = warnings_of_using(options);
+    if options.number("servers") > 1 && time_if_set(options, "commandTimeout").is_none() {
+        let waiting =
+            if options.word(VERSION) == "4" { "every acquire" } else { "an acquire with a split vote" };
+        warnings.push(format!("while a server is silent, {waiting} waits for it: set `commandTimeout`"));
+    }
+    warnings
+}
+
 /// Returns warnings about risky options for node-redlock's `using()`. That method has no timer for the end of
 /// the lease, and counts the lease from its first attempt to acquire.
-fn warnings(options: &Settings) -> Vec<String> {
+fn warnings_of_using(options: &Settings) -> Vec<String> {
     if !options.flag("using") {
         return Vec::new();
     }

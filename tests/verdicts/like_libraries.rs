@@ -68,6 +68,46 @@ fn consul_reports_a_loss_too_late_if_the_agent_is_on_another_machine() {
     assert!(!has_two_holders("'consul-lock', watches-channel = true, NodeChecks = false", cut));
 }
 
+/// The cut begins while the grant is on its way to one of the two clients.
+#[test]
+fn a_library_without_a_time_out_uses_a_late_grant() {
+    let has_two_holders = |keys: &str, cut: &str| {
+        ["c1", "c2"].iter().any(|client| {
+            let text = format!(
+                "title = 'x'\nlength = '80s'\nclients.count = 2\nvariant.it = {{ {keys} }}\n\
+                 workload = {{ hold = '60s', patience = '120s', per-owner = 1 }}\n[[fault]]\n\
+                 on = {{ event = 'granted' }}\npartition = {{ who = '{client}', from = 'servers', hold = '{cut}' }}"
+            );
+            let found = standings(&parse_scenario("late-grant", &text), "it", 0);
+            assert!(found.iter().all(|(_, standing)| *standing != Standing::Inside), "{found:?}");
+            found.iter().any(|(property, _)| *property == EXCLUSIVE_BELIEF)
+        })
+    };
+    assert!(has_two_holders("lock.preset = 'client-go'", "25s"));
+    assert!(!has_two_holders("lock = { preset = 'client-go', NewFromKubeconfig = true }", "25s"));
+    let consul = "lock = { preset = 'consul-lock', agent-fails-too = false }";
+    assert!(has_two_holders(consul, "58s"));
+    assert!(!has_two_holders(consul, "10s"));
+    assert!(!has_two_holders(&format!("{consul}, settings.acquire-timeout = '0s'"), "58s"));
+}
+
+#[test]
+fn node_redlock_5_goes_on_while_one_of_three_servers_is_silent() {
+    let grants = |version: &str| {
+        let text = format!(
+            "title = 'x'\nlength = '10s'\nclients.count = 1\nworkload.hold = '50ms'\n\
+             variant.it.lock = {{ preset = 'node-redlock', servers = 3, version = '{version}' }}\n\
+             fault = [{{ at = '1s', power-cut = {{ who = 'server-3' }} }}]"
+        );
+        let run = record_plan(&parse_scenario("silent", &text).plan("it", 0));
+        let is_later = |at: Instant| (2..10).contains(&(at.since(Instant::START).as_millis() / 1_000));
+        let later = run.history.iter().filter(|it| is_later(it.at));
+        later.filter(|it| matches!(it.kind, EventKind::Client(ClientEvent::BeliefStarted { .. }))).count()
+    };
+    assert!(grants("5") >= 20, "{}", grants("5"));
+    assert_eq!(grants("4"), 0);
+}
+
 #[test]
 fn shedlock_stops_renewing_after_a_jump_of_half_a_lease_even_with_the_time_of_the_database() {
     let preset = "'shedlock', lockAtMostFor = '30s', usingDbTime = true, KeepAliveLockProvider = true";

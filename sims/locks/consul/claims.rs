@@ -18,7 +18,8 @@ pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
 /// The assumptions under which an owner stops before the next one gets the lock. It must notice within the
 /// lock-delay that its session has ended.
 fn ways_to_stop_in_time(settings: &ConsulSettings) -> Vec<StopsInTime> {
-    let silence = settings.longest_silence();
+    let silence =
+        settings.longest_silence() + settings.latest_grant().saturating_sub(settings.command_timeout);
     let way = StopsInTime::by_silence(settings.lock_delay, silence, settings.drift_allowance);
     way.filter(|_| settings.loss_notice).into_iter().collect()
 }

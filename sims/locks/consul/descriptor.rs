@@ -49,7 +49,7 @@ fn features(settings: &Settings) -> Features {
 }
 
 fn bounds(settings: &ConsulSettings) -> Bounds {
-    let failed_try = settings.command_timeout + settings.retry;
+    let failed_try = settings.command_timeout.max(settings.latest_grant()) + settings.retry;
     let Bounds { hand_over, dead_holder, orphan } =
         progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try);
     // Add Consul's lock-delay to the time limits for progress. At worst, a contender is refused just before

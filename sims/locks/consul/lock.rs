@@ -83,7 +83,8 @@ impl<E: Env, P: Members<ConsulState>> ConsulLock<E, P> {
         let key = loop {
             self.wait_until_free(ask, &session).await?;
             let acquire = ConsulCommand::Acquire { key: ask.name.clone(), session: session.id };
-            match self.log.send(Purpose::Acquire, acquire, ask.answer_by).await {
+            let timeout = self.settings.acquire_timeout;
+            match self.log.send_patiently(Purpose::Acquire, acquire, ask.answer_by, timeout).await {
                 Reply::Done(ConsulAnswer::Acquired(key)) => break key,
                 Reply::Done(ConsulAnswer::Held) => {}
                 Reply::Done(ConsulAnswer::Delayed) => {

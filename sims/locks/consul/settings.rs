@@ -1,7 +1,7 @@
 //! The settings of the lock on Consul.
 
 use super::ConsulDefect;
-use crate::data_sheet::declare::{DRIFT, HOUR, LEASE, SERVERS, TIMEOUT, number, span};
+use crate::data_sheet::declare::{DRIFT, HOUR, LEASE, PAUSE, SERVERS, TIMEOUT, number, span};
 use crate::data_sheet::unused::Unused;
 use crate::shared::session::{SessionRules, SilenceLimit};
 use crate::stores::consul::SessionOptions;
@@ -52,6 +52,9 @@ settings! {
         snapshot_every: u64 = 16_384, number(4, 1_000_000);
         /// how long one server may take to answer before another one is asked
         command_timeout: Span = Span::from_secs(1), TIMEOUT;
+        /// how long the request that locks the key waits for its answer, which may come after the end of the session;
+        /// `0s` for `command-timeout`
+        acquire_timeout: Option<Span> = None, PAUSE;
         /// how long a call other than an acquire may take before its outcome is unknown
         call_timeout: Span = Span::from_secs(3), TIMEOUT;
         /// the pause after a failed attempt, and after a server that knows no leader
@@ -90,6 +93,11 @@ impl ConsulSettings {
     pub fn longest_silence(&self) -> Span {
         let retries = (self.monitor_retry_time + self.monitor_timeout).saturating_mul(self.monitor_retries);
         self.command_timeout + self.monitor_timeout + retries
+    }
+
+    /// The longest time from a grant until its owner gets the answer.
+    pub(super) fn latest_grant(&self) -> Span {
+        self.acquire_timeout.unwrap_or(self.command_timeout)
     }
 
     pub(super) fn session_options(&self) -> SessionOptions {

@@ -74,6 +74,6 @@ fn timing(settings: &ConsulSettings, inputs: &ToleranceContext<'_>) -> LeaseTimi
         has_expiry_timer: settings.loss_notice && settings.longest_silence() < settings.lock_delay,
         renewals: Some(Renewals::repeated(interval, timeout, settings.retry, inputs.retransmit)),
         acquire_round_trips: 3,
-        ..LeaseTiming::plain(inputs, timeout, settings.retry)
+        ..LeaseTiming::plain(inputs, settings.latest_grant(), settings.retry)
     }
 }

@@ -107,7 +107,8 @@ impl<E: Env, P: Members<LeaseObjects>> Candidate<E, P> {
     async fn write(&self, purpose: Purpose, record: LeaseRecord, until: Mono) -> bool {
         let replaces = self.observed.get().map(|(object, _)| object.version);
         let update = LeaseUpdate { name: self.name.clone(), replaces, record };
-        let written = self.log.send(purpose, update, self.request_until(until)).await;
+        let timeout = self.settings.acquire_timeout.filter(|_| purpose == Purpose::Acquire);
+        let written = self.log.send_patiently(purpose, update, self.request_until(until), timeout).await;
         let Reply::Done(LeaseAnswer::Written { version }) = written else { return false };
         self.observed.set(Some((LeaseObject { version, record }, self.env.mono())));
         true

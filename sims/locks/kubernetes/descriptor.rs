@@ -40,7 +40,8 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let election = ELECTION_TIMEOUT.saturating_mul(4);
     // The longest time until a candidate sees a change of the lease: its poll just misses the change, and its
     // next request fails.
-    let noticed = settings.poll().1.saturating_mul(3) + settings.command_timeout.saturating_mul(2) + election;
+    let noticed =
+        settings.poll().1.saturating_mul(3) + settings.slowest_answer().saturating_mul(2) + election;
     // Other candidates take over only after they have seen the lease unchanged for its full duration.
     let expiry = noticed + settings.ttl + settings.ttl.millionths(10_000) + Span::from_secs(1);
     Some(Bounds { hand_over: noticed + Span::from_secs(1), dead_holder: expiry, orphan: expiry })

@@ -1,7 +1,7 @@
 //! The settings of the leader election.
 
 use super::KubernetesDefect;
-use crate::data_sheet::declare::{DRIFT, LEASE, SERVERS, TIMEOUT};
+use crate::data_sheet::declare::{DRIFT, LEASE, PAUSE, SERVERS, TIMEOUT};
 use crate::stores::log::{LogDefects, LogSettings, ReadMode};
 use fencepost_model::Span;
 
@@ -30,6 +30,9 @@ settings! {
         drift_allowance: u64 = 1_000, DRIFT;
         /// time-out of a request to the API server
         command_timeout: Span = Span::from_secs(5), TIMEOUT;
+        /// time-out of the update that takes the lease, whose answer may come after the end of that lease; `0s` for
+        /// `command-timeout`
+        acquire_timeout: Option<Span> = None, PAUSE;
     }
 }
 
@@ -47,7 +50,12 @@ impl KubernetesSettings {
     /// The longest time that a holder keeps working after its last update: a slow reply, the pause before the
     /// next renewal, and the failed attempts to renew.
     pub fn longest_without_update(&self) -> Span {
-        self.command_timeout + self.renew + self.renew_deadline
+        self.slowest_answer() + self.renew + self.renew_deadline
+    }
+
+    /// The longest time for which a candidate waits for an answer.
+    pub(super) fn slowest_answer(&self) -> Span {
+        self.command_timeout.max(self.acquire_timeout.unwrap_or_default())
     }
 
     pub fn log(&self) -> LogSettings {

@@ -61,6 +61,6 @@ fn timing(settings: &KubernetesSettings, inputs: &ToleranceContext<'_>) -> Lease
         renewals: Some(Renewals::repeated(interval, timeout, settings.renew, inputs.retransmit)),
         is_told_late: true,
         acquire_round_trips: 2,
-        ..LeaseTiming::plain(inputs, timeout, settings.poll().1)
+        ..LeaseTiming::plain(inputs, settings.acquire_timeout.unwrap_or(timeout), settings.poll().1)
     }
 }

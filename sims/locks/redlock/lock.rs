@@ -17,6 +17,7 @@
 use super::RedlockSettings;
 use super::broadcast::ask_all;
 use super::node::{NodeOutcome, NodeState};
+use super::round::Round;
 use super::votes::{Vote, VoteCount};
 use crate::stores::Purpose;
 use crate::stores::kv::{Entry, KeyValue, Silence};
@@ -59,8 +60,10 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
             return Extended::Unreachable;
         }
         let votes = if self.settings.has_deadline() {
+            let round = Round::begin(&self.env, &self.settings);
             let keep = |node| self.vote(node, Purpose::Extend, self.extension(&proof.entry));
-            ask_all(self.settings.asks, self.nodes.iter().map(keep)).await
+            let requests = self.nodes.iter().map(|node| Round::count(round.as_ref(), keep(node)));
+            ask_all(self.settings.asks, requests).await
         } else {
             self.extend_on_majority(&proof.entry).await
         };
@@ -70,7 +73,9 @@ impl<E: Env, P: KeyValue> Lock for RedlockLock<E, P> {
 
     async fn release(&self, proof: &RedlockProof) -> Released {
         let nodes = self.nodes.iter().zip(&proof.states);
-        let requests = nodes.map(|(node, state)| self.release_on_node(node, &proof.entry, *state));
+        let round = Round::begin(&self.env, &self.settings);
+        let requests =
+            nodes.map(|(node, state)| self.release_on_node(node, &proof.entry, *state, round.as_ref()));
         match VoteCount::of(ask_all(self.settings.asks, requests).await) {
             count if count.is_majority(&self.settings) => Released::Released,
             count if count.is_denied(&self.settings) => Released::NotHeld,
@@ -90,7 +95,8 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
         let entry = Entry { key: key.clone(), value: StoreValue::Opaque(value) };
         let began = self.env.mono();
         let nodes = self.nodes.iter().zip(&*self.silences);
-        let requests = nodes.map(|(node, silence)| self.set_on_node(node, silence, &entry));
+        let round = Round::begin(&self.env, &self.settings);
+        let requests = nodes.map(|(node, silence)| self.set_on_node(node, silence, &entry, round.as_ref()));
         let outcomes = ask_all(self.settings.asks, requests).await;
         let count = VoteCount::of(outcomes.iter().map(|outcome| outcome.vote));
         let attempt = Attempt { entry, began, outcomes, count };

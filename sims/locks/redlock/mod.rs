@@ -13,6 +13,7 @@ mod lock;
 mod node;
 #[cfg(feature = "simulator")]
 mod projection;
+mod round;
 mod settings;
 #[cfg(feature = "simulator")]
 mod simulation;

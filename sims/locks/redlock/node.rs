@@ -1,6 +1,7 @@
 //! The requests of Redlock to one node, and what the client knows about its key there.
 
 use super::RedlockLock;
+use super::round::Round;
 use super::votes::Vote;
 use crate::stores::Purpose;
 use crate::stores::kv::{CleanUp, Command, Entry, KeyValue, Silence};
@@ -54,14 +55,24 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
     }
 
     /// Sends `SET key value NX PX ttl` to one node. A node that has long been silent has to answer a read first.
-    pub(super) async fn set_on_node(&self, node: &P, silence: &Silence, entry: &Entry) -> NodeOutcome<E, P> {
+    pub(super) async fn set_on_node(
+        &self,
+        node: &P,
+        silence: &Silence,
+        entry: &Entry,
+        round: Option<&Round<'_, E>>,
+    ) -> NodeOutcome<E, P> {
+        let until = self.env.mono() + self.settings.node_timeout;
         let is_silent = silence.is_long(self.settings.ttl)
-            && Silence::goes_on(node, &entry.key, self.env.mono() + self.settings.node_timeout).await;
+            && Round::within(round, Silence::goes_on(node, &entry.key, until)).await.unwrap_or(true);
         let sent_at = self.env.mono();
         let mut clean_up = self.clean_up(node, entry, sent_at).only_if_sent(node.commands_sent());
         let vote = match is_silent {
             true => Vote::NotSent,
-            false => self.vote(node, Purpose::Acquire, entry.set(Some(self.settings.ttl))).await,
+            false => {
+                let set = entry.set(Some(self.settings.ttl));
+                Round::count(round, self.vote(node, Purpose::Acquire, set)).await
+            }
         };
         silence.note(is_silent || vote == Vote::Silent);
         match vote {
@@ -74,7 +85,13 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
 
     /// Releases the lock on one node, and returns that node's vote. If a delayed acquire may still arrive
     /// there, the reply proves nothing and counts as `Vote::Silent`.
-    pub(super) async fn release_on_node(&self, node: &P, entry: &Entry, state: NodeState) -> Vote {
+    pub(super) async fn release_on_node(
+        &self,
+        node: &P,
+        entry: &Entry,
+        state: NodeState,
+        round: Option<&Round<'_, E>>,
+    ) -> Vote {
         let sent_at = if let NodeState::Unanswered(sent_at) = state { sent_at } else { self.env.mono() };
         let mut clean_up = self.clean_up(node, entry, sent_at);
         match state {
@@ -86,7 +103,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
             true => entry.remove(),
             false => Command::Delete { key: entry.key.clone() },
         };
-        let vote = self.vote(node, Purpose::Release, release).await;
+        let vote = Round::count(round, self.vote(node, Purpose::Release, release)).await;
         match (state, vote) {
             (NodeState::Unanswered(_), _) => Vote::Silent,
             (_, Vote::Yes | Vote::No) => {

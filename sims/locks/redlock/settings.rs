@@ -74,6 +74,9 @@ settings! {
         /// whether a grant is passed on to the owner even if its answer arrives after the end of the lease, as
         /// in most libraries
         late_grant: bool = false;
+        /// whether a request waits for every server; if not, it ends a hundredth of `ttl` after a majority has agreed or
+        /// refused, as in node-redlock 5
+        waits_for_all: bool = true;
         /// whether a release checks whose key it is; if not, it is a plain `DEL`, and a late one frees the lock
         /// of the next holder
         owner_check: bool = true;
@@ -128,6 +131,11 @@ impl RedlockSettings {
 
     pub(super) const fn has_deadline(&self) -> bool {
         self.timer || self.renew.is_none()
+    }
+
+    /// Whether a request ends without the answers of a minority.
+    pub(super) fn ends_with_majority(&self) -> bool {
+        !self.waits_for_all && self.asks == RequestOrder::AtOnce
     }
 
     /// The quorum size: a majority of all configured nodes, reachable or not.
@@ -185,6 +193,7 @@ pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
         .fold(unused, |unused, replication| replication.add_unused(unused))
         .idle_without_renewal(settings, &["loss-notice", "timer", "renewal-retries"])
         .idle(redlock.timer, &["renewal-retries"], "a `timer` ends the lease")
-        .idle(redlock.nodes == 1, &["asks"], "there is only one node")
+        .idle(redlock.nodes == 1, &["asks", "waits-for-all"], "there is only one node")
+        .idle(redlock.asks == RequestOrder::InTurn, &["waits-for-all"], "the nodes are asked in turn")
         .list()
 }

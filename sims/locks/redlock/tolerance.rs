@@ -36,7 +36,7 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
         // Asking the nodes one after the other takes as long as retrying without a pause, so reuse the
         // formula for retries.
         retry_pauses: (1..settings.sequential_requests()).map(|_| Span::ZERO).collect(),
-        waits_for_silent_server: settings.nodes >= 3,
+        waits_for_silent_server: settings.nodes >= 3 && !settings.ends_with_majority(),
         has_single_clock: settings.nodes < 3,
         acquire_round_trips: settings.sequential_requests(),
         renewal_round_trips: settings.sequential_requests(),

@@ -99,8 +99,13 @@ impl LockRows {
     }
 
     pub async fn clear_row(&self, name: &Arc<str>, condition: RowCondition) -> Reply<SqlAnswer> {
-        let statement = match self.setup.client.delete_row {
+        let client = &self.setup.client;
+        let statement = match client.delete_row {
             true => RowStatement::Delete(condition),
+            false if client.release_writes_time => {
+                let until = SqlTime::At(self.driver.env.wall());
+                RowStatement::Update(condition, RowValues { until, ..RowValues::EMPTY })
+            }
             false => RowStatement::Update(condition, RowValues::EMPTY),
         };
         self.run(Purpose::Release, name, statement).await

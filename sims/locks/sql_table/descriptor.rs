@@ -38,7 +38,7 @@ pub(super) const ROW: Descriptor = Descriptor {
     settings: joined_specs!(
         SqlTableSettings, SqlSettings;
         "ttl", "min-hold", "clock", "skew-allowance", "deadline", "reserve", "drift-allowance", "fencing", "delete-row",
-        "renew", "renew-after-error", "renew-checks-clock", "loss-notice",
+        "release-writes-time", "renew", "renew-after-error", "renew-checks-clock", "loss-notice",
         "idle-timeout", "keepalive-idle", "keepalive-interval", "keepalive-count", "one-lock-per-session"
     ),
     defects: &[],
@@ -77,9 +77,11 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         client.ttl + client.ttl.millionths(10_000) + client.skew_allowance + poll + Span::from_secs(1);
     // A failover to a lagging standby may restore a released lock, which then has to expire.
     let may_come_back = server.replication == StandbyMode::Async;
+    // The time until every client finds a released row free.
+    let freed = if client.release_writes_time { poll + client.skew_allowance } else { poll };
     Some(Bounds {
-        hand_over: if may_come_back { expired } else { poll + client.min_hold.unwrap_or_default() },
+        hand_over: if may_come_back { expired } else { freed + client.min_hold.unwrap_or_default() },
         dead_holder: expired,
-        orphan: if client.clean_up { poll } else { expired },
+        orphan: if client.clean_up { freed } else { expired },
     })
 }

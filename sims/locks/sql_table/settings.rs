@@ -38,6 +38,8 @@ settings! {
         fencing: bool = false;
         /// whether a release deletes the row instead of clearing it; ignored with `fencing`
         delete_row: bool = false;
+        /// whether a release writes the holder's own time as the expiry, so that slower clocks still find the row taken
+        release_writes_time: bool = false;
         /// interval at which the lease is renewed in the background; `0s` for no renewal
         renew: Option<Span> = None, PART_OF_LEASE;
         /// whether renewal goes on after an error; if not, it ends, and the owner is not told
@@ -81,6 +83,7 @@ impl Setup {
                 lease.ttl = client.ttl.saturating_sub(client.skew_allowance);
             }
             client.delete_row = !lease.expiry || client.delete_row && !client.fencing;
+            client.release_writes_time &= client.clock == ExpiryClock::Client && !client.delete_row;
             Setup { client, lease, server: SqlSettings::of(settings) }
         })
     }
@@ -105,9 +108,10 @@ pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
         .idle(!client.renew_after_error, &["loss-notice"], "renewal stops without telling the owner")
         .idle(
             client.clock == ExpiryClock::Server,
-            &["skew-allowance"],
+            &["skew-allowance", "release-writes-time"],
             "the server's clock decides the expiry",
         )
+        .idle(client.delete_row && !client.fencing, &["release-writes-time"], "a release deletes the row")
         .idle(true, &["pooler"], "each statement is a transaction of its own")
         .idle(
             settings.get("ttl").is_none(),

@@ -144,6 +144,20 @@ impl<E: Env, P: Members<M>, M: StateMachine> LogClient<E, P, M> {
         }
     }
 
+    /// Like [`send`](Self::send), but waits for the leader's answer for all of `timeout`, whatever the caller's
+    /// patience is. With `None`, it is the same.
+    pub async fn send_patiently(
+        &self,
+        purpose: Purpose,
+        command: M::Command,
+        until: Mono,
+        timeout: Option<Span>,
+    ) -> Reply<M::Answer> {
+        let Some(timeout) = timeout else { return self.send(purpose, command, until).await };
+        let patient = LogClient { timeout, ..self.clone() };
+        patient.send(purpose, command, self.env.mono() + timeout).await
+    }
+
     /// Sends a read-only query, which is answered from the newest state of the state machine.
     pub async fn query(&self, purpose: Purpose, query: M::Query, until: Mono) -> Reply<M::View> {
         match self.ask(purpose, &LogRequest::Query(query), until).await {

@@ -19,7 +19,7 @@ pub(crate) fn system() -> SystemParts {
         about: "the semaphore of Consul's Go client: a list of sessions in one key, changed by compare-and-swap",
         libraries: |_| &["`api.Semaphore` of Consul's Go client", "`consul lock -n`"],
         features: |settings| semaphore_features(&DESCRIPTOR, settings),
-        settings: settings_with(SemaphoreSettings::SPECS, &DESCRIPTOR, &["behavior"]),
+        settings: settings_with(SemaphoreSettings::SPECS, &DESCRIPTOR, &["behavior", "acquire-timeout"]),
         defects: &[],
         // `capacity` is not claimed: no lock-delay protects an expired session's permit, so it can be
         // reassigned while its holder still works.
