@@ -155,7 +155,7 @@ pub(super) async fn update<E: ObservedEnv>(guard: &Guard<'_, E>, parent: u64) ->
 }
 
 /// Returns `true` with a probability of `rate` per million. Consumes no random number if `rate` is zero.
-fn happens<E: ObservedEnv>(owner: &Owner<E>, rate: u32) -> bool {
+pub(super) fn happens<E: ObservedEnv>(owner: &Owner<E>, rate: u32) -> bool {
     rate > 0 && random_below(owner, MILLION) < u64::from(rate)
 }
 

@@ -2,7 +2,8 @@
 //! offset, the number of items sold, a balance, or a document's revision.
 
 use super::common::{
-    acquire_all, give_all_back, give_back, read_by_chance, read_twice, update, wait_for_job, wall_time, work,
+    acquire_all, give_all_back, give_back, happens, read_by_chance, read_twice, update, wait_for_job,
+    wall_time, work,
 };
 use fencepost_lock::{Guard, LocalBoxFuture, LockLost, Owner, Workload};
 use fencepost_model::{Mode, Span, UseCase, WorkloadSpec};
@@ -12,6 +13,8 @@ use fencepost_sim::SimEnv;
 const CACHE_LIFE: Span = Span::from_secs(1);
 const DECISIONS: u64 = 10;
 const STEPS: u64 = 2;
+/// The share of turns in which an owner wants to cancel the order, per million.
+const CANCELLATIONS: u32 = 250_000;
 
 /// A workload that simulates one [`UseCase`].
 #[derive(Clone, Copy, Debug)]
@@ -89,6 +92,14 @@ async fn do_work(
             edit(owner, guard, Span(hold.0 / 2), 1).await?;
             edit(owner, &mut held[last], Span(hold.0 / 2), 1).await
         }
+        UseCase::TransferWithId => {
+            let job = guard.read().await?;
+            for key in job..job + STEPS {
+                work(owner, guard, Span(hold.0 / STEPS)).await?;
+                update(guard, key).await?;
+            }
+            Ok(())
+        }
         UseCase::Scheduler | UseCase::Tick => {
             work(owner, guard, hold).await?;
             update(guard, memory.job.expect("a job is due")).await
@@ -107,6 +118,15 @@ async fn do_work(
             guard.write(job).await?;
             guard.charge(job).await
         }
+        UseCase::Call => {
+            let order = guard.read().await?;
+            work(owner, guard, hold).await?;
+            match happens(owner, CANCELLATIONS) {
+                true => guard.cancel(order).await,
+                false => update(guard, order).await,
+            }
+        }
+        UseCase::ClaimCallRecord => claim_call_record(owner, guard, hold).await,
         UseCase::ReadBeforeLock => {
             work(owner, guard, hold).await?;
             memory.copy = match guard.write(memory.copy).await {
@@ -160,6 +180,30 @@ async fn edit(
         version = guard.write(version).await?;
     }
     Ok(())
+}
+
+/// An even version is a pending order, and the odd one after it is that order with a claim. The even version is also
+/// the idempotency key.
+async fn claim_call_record(
+    owner: &Owner<SimEnv>,
+    guard: &mut Guard<'_, SimEnv>,
+    hold: Span,
+) -> Result<(), LockLost> {
+    let version = guard.read().await?;
+    let order = version - version % 2;
+    let (claimed, half) = (order + 1, Span(hold.0 / 2));
+    work(owner, guard, half).await?;
+    if version == order {
+        if happens(owner, CANCELLATIONS) {
+            return guard.cancel(order).await;
+        }
+        if guard.write(order).await? != claimed {
+            return Err(LockLost::Notified);
+        }
+    }
+    work(owner, guard, half).await?;
+    guard.charge(order).await?;
+    guard.write(claimed).await.map(drop)
 }
 
 /// Upgrades or downgrades a lock: acquires it in the new mode before releasing the old one.

@@ -5,7 +5,7 @@ use crate::support::job::{job, margin, rows, safe_seconds, what_if};
 use crate::support::{CATALOGUE, TempProject};
 use fencepost::StopFlag;
 use fencepost_job::JobScenario::{self, ClientsSkewed, HolderCutOff, HolderDies, HolderPauses};
-use fencepost_job::{Fix, JobKind, JobRow, MistakeResult, Tolerated};
+use fencepost_job::{Fix, JobKind, JobRow, MistakeResult, Request, Tolerated};
 use fencepost_model::Span;
 use fencepost_scenario::{Job, Mistake};
 use fencepost_sweep::Harm;
@@ -89,9 +89,21 @@ fn a_call_is_repeated_without_a_key_and_can_be_lost_after_a_claim() {
 }
 
 #[test]
-fn a_tick_runs_twice_if_clocks_differ_by_more_than_the_lock_is_held() {
-    let all = with_fixes("shedlock", "scheduler");
+fn a_key_without_a_claim_charges_an_order_that_the_next_holder_cancels() {
+    let all = with_fixes("redis", "call");
+    let only_key = JobRow { job: all[0].job, ..fixed(&all, Fix::IdempotencyKey).clone() };
+    for scenario in [HolderDies, HolderPauses] {
+        assert_eq!(margin(&only_key, scenario).property, "complete", "{scenario:?}");
+    }
+}
+
+#[test]
+fn a_tick_runs_twice_if_clocks_differ_by_more_than_the_row_stays_taken() {
+    let by_own_clocks = with_fixes("shedlock", "scheduler").remove(0);
+    let lock = by_own_clocks.lock.with_option("usingDbTime", true.into(), &CATALOGUE.vocabulary()).unwrap();
+    let all = Request::of_locks(&CATALOGUE, &[lock], by_own_clocks.job).unwrap().rows;
     let skew = |row| safe_size(tolerated(row, ClientsSkewed, Harm::Data));
+    assert!(skew(&by_own_clocks).is_some_and(|it| it > 4.0), "the release writes the holder's time");
     assert!(skew(&all[0]).is_none_or(|it| it <= 0.16), "the shortest work is 150 ms");
     assert_just_below(skew(fixed(&all, Fix::HoldAtLeast)), 3.0);
     let keyed = fixed(&all, Fix::TickKey);
@@ -108,11 +120,24 @@ fn a_leader_survives_a_pause_of_the_lease_minus_one_renewal() {
 }
 
 #[test]
+fn the_transaction_of_the_lock_is_no_fix_for_data_elsewhere_or_for_a_whole_term() {
+    let fixes = |lock: &str, data: &str, workload| {
+        let mut lock = rows(lock, Job::default()).remove(0).lock;
+        lock.settings.set("data", data.into());
+        let job = Job { workload: Some(workload), ..Job::default() };
+        Request::of_locks(&CATALOGUE, &[lock], job).unwrap().rows.remove(1).fixes
+    };
+    assert_eq!(fixes("postgres-advisory", "unstated", "leader"), [Fix::InTransaction]);
+    assert_eq!(fixes("postgres-advisory", "elsewhere", "row"), [Fix::VersionCheck]);
+    assert_eq!(fixes("sql-for-update", "unstated", "leader"), [Fix::VersionCheck]);
+}
+
+#[test]
 fn every_workload_has_a_kind_and_a_kind_that_cannot_apply_is_refused() {
     let kind = |workload| with_fixes("redis", workload)[0].kind();
     assert_eq!(
-        ["transfer", "scheduler", "cache-refill", "counter"].map(kind),
-        [JobKind::Steps, JobKind::Tick, JobKind::Repeatable, JobKind::Row]
+        ["transfer", "scheduler", "cache-refill", "queue", "counter"].map(kind),
+        [JobKind::Steps, JobKind::Tick, JobKind::Repeatable, JobKind::Call, JobKind::Row]
     );
     let semaphore =
         CATALOGUE.vocabulary().systems.iter().map(|it| it.name).find(|it| it.ends_with("semaphore")).unwrap();
@@ -179,14 +204,48 @@ fn a_stated_mistake_or_an_endless_outage_comes_before_other_advice() {
 
 #[test]
 #[ignore = "needs the gate"]
+fn a_fix_with_a_condition_comes_with_its_alternative_and_the_code_of_both() {
+    for (workload, condition, functions) in [
+        ("steps", "If all writes go to one database", ["def transfer(", "def do_steps("]),
+        (
+            "queue",
+            "If the service takes an idempotency key",
+            ["def charge_order(", "def charge_at_most_once("],
+        ),
+    ] {
+        let project = TempProject::new();
+        let output =
+            project.run(&format!("compare redis --lease 3s --workload {workload} --out job --format json"));
+        let headline = event(&output, "answer")["headline"].to_string();
+        assert!(headline.contains(condition) && headline.contains(". Otherwise, "), "{headline}");
+        let page = project.read("job/index.html");
+        assert!(functions.iter().all(|it| page.contains(it)), "{workload}");
+    }
+}
+
+#[test]
+#[ignore = "needs the gate"]
 fn the_guard_of_each_kind_fails_when_its_fix_is_removed() {
     let times = "job = { lease = '3s', work = '500ms' }";
     for (keys, fix, without_it) in [
         ("workload = 'repeatable'\njob.work = '500ms'", "settings.expiry = true", "settings.expiry = false"),
         (&format!("workload = 'create'\n{times}"), "gate = 'once-per-key'", ""),
-        (&format!("workload = 'steps'\ngate = 'if-version'\n{times}"), "commit = 'before-release'", ""),
+        (
+            &format!("workload = 'transfer-with-id'\ngate = 'once-per-key'\n{times}"),
+            "commit = 'before-release'",
+            "",
+        ),
         (&format!("gate = 'once-per-key'\n{times}"), "workload = 'resumable-steps'", "workload = 'steps'"),
-        (&format!("workload = 'call'\ngate = 'if-version'\n{times}"), "provider = 'once-per-key'", ""),
+        (
+            &format!("workload = 'claim-call-record'\ngate = 'if-version'\n{times}"),
+            "provider = 'once-per-key'",
+            "",
+        ),
+        (
+            &format!("provider = 'once-per-key'\ngate = 'if-version'\n{times}"),
+            "workload = 'claim-call-record'",
+            "workload = 'call'",
+        ),
         (&format!("gate = 'if-version'\n{times}"), "workload = 'claim-first'", "workload = 'call'"),
         (&format!("workload = 'tick'\n{times}"), "gate = 'once-per-key'", ""),
         ("workload = 'leader'\njob = { lease = '3s', renew = '1s' }", "gate = 'if-version'", ""),

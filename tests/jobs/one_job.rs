@@ -21,7 +21,10 @@ fn a_recommendation_fits_the_workload_that_was_run() {
         );
         project.run("compare lock.toml")
     };
-    run("transfer").expect(0, &["Keep coordinator, and make all writes in one transaction"]);
+    run("transfer").expect(
+        0,
+        &["Keep coordinator. If all writes go to one database, make all writes in one transaction"],
+    );
     run("register").expect(0, &["Keep coordinator, and check its fencing token"]);
 }
 

@@ -124,7 +124,8 @@ fn an_outside_call_gets_a_key_and_the_price_of_claiming_first() {
         &stored("call"),
         &[
             "redis any crash",
-            "Keep redis, and send the job's id as an idempotency key",
+            "Keep redis. If the service takes an idempotency key, claim the job",
+            "Otherwise, claim the job with a version check before you call",
             "idempotency_key=",
             "it never calls twice. A job is never done after any crash",
             "`read-before-lock`",

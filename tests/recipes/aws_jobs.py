@@ -38,7 +38,7 @@ class AwsJob(Job):
 
         arguments: dict[str, object] = {"work": work}
         if "job_id" in parameters(self.program):
-            arguments["job_id"] = f"job-{worker.amount}"
+            arguments["job_id"] = worker.job_id
         with worker.running(), self.aws.used_by(worker):
             self.program.function(self.client(), worker, self.key, **arguments)
 

@@ -10,14 +10,17 @@ import plain
 from aws_jobs import AwsJob, UpdateItem, UpdateObject
 from faults import (
     DELETED,
+    DEPOSED,
     ERROR,
     KILL,
+    KILL_AND_CANCEL,
     LOST_AND_PAUSE,
     LOST_REPLY,
     MISSING,
     NONE,
     OLD_TOKENS,
     PAUSE,
+    PAUSE_AND_CANCEL,
     REFUSED,
     SAME_TOKEN,
     SHORT_PAUSE,
@@ -33,11 +36,14 @@ from job import (
     HALF_DONE_FOR_A_WHILE,
     LOST_UPDATE,
     NEVER_DONE,
+    SPLIT_BRAIN,
+    STRAY_CHARGE,
 )
 from printed import Program
 from sql_jobs import (
     CallService,
     CheckThenInsert,
+    Lead,
     SharedTransfer,
     SqlJob,
     Tick,
@@ -62,7 +68,7 @@ class Recipe:
     product: str | None = None
 
     def faults(self, kind: "Kind") -> tuple[Fault, ...]:
-        return (*kind.faults, REFUSED, *self.more_faults)
+        return (*kind.faults, *kind.retry_faults, *self.more_faults)
 
 
 @dataclass
@@ -74,11 +80,16 @@ class Kind:
     plain: Program
     harms: Harms
     recipes: list[Recipe]
+    # The faults that test the retries of its recipes.
+    retry_faults: tuple[Fault, ...] = (REFUSED,)
 
 
 def holder_fails(*harms: str) -> Harms:
     return {fault: set(harms) for fault in (KILL, LOST_REPLY, ERROR)}
 
+
+# A job without an id that fails after its write is done again.
+REPEATED: Harms = {PAUSE: {LOST_UPDATE, DONE_TWICE}, KILL: {DONE_TWICE}}
 
 # A committed debit stays, if the account for the credit does not exist.
 NO_ACCOUNT: Harms = {MISSING: {HALF_DONE}, DELETED: {HALF_DONE}}
@@ -88,7 +99,7 @@ KINDS = [
         UpdateRow,
         USUAL + NEEDS_ROW,
         Program(plain.update_row),
-        {PAUSE: {LOST_UPDATE}},
+        REPEATED | {LOST_REPLY: {DONE_TWICE}},
         [
             Recipe("version_sql"),
             Recipe("fence_sql", TOKENS),
@@ -101,16 +112,16 @@ KINDS = [
         UpdateItem,
         (*USUAL, *NEEDS_ROW, LOST_AND_PAUSE),
         Program(plain.update_item),
-        {PAUSE: {LOST_UPDATE}, LOST_AND_PAUSE: {LOST_UPDATE}, DELETED: {CAME_BACK}},
+        REPEATED | {LOST_AND_PAUSE: {LOST_UPDATE, DONE_TWICE}, DELETED: {CAME_BACK}},
         [Recipe("version_dynamodb"), Recipe("fence_dynamodb", TOKENS)],
     ),
     Kind(
         UpdateObject,
         (*USUAL, *NEEDS_ROW, LOST_AND_PAUSE),
         Program(plain.update_object),
-        {
-            PAUSE: {LOST_UPDATE},
-            LOST_AND_PAUSE: {LOST_UPDATE},
+        REPEATED
+        | {
+            LOST_AND_PAUSE: {LOST_UPDATE, DONE_TWICE},
             UNRELATED: {LOST_UPDATE},
             DELETED: {CAME_BACK},
         },
@@ -132,7 +143,7 @@ KINDS = [
         Transfer,
         USUAL + NEEDS_ROW,
         Program(plain.transfer),
-        {PAUSE: {LOST_UPDATE}} | holder_fails(HALF_DONE),
+        {PAUSE: {LOST_UPDATE, DONE_TWICE, HALF_DONE}} | holder_fails(HALF_DONE, DONE_TWICE),
         [Recipe("one_transaction")],
     ),
     Kind(
@@ -144,10 +155,16 @@ KINDS = [
     ),
     Kind(
         CallService,
-        USUAL + NEEDS_ROW,
+        (*USUAL, *NEEDS_ROW, PAUSE_AND_CANCEL, KILL_AND_CANCEL),
         Program(plain.charge_order),
-        {PAUSE: {DONE_TWICE}} | holder_fails(DONE_TWICE),
-        [Recipe("idempotency_key"), Recipe("claim_first", harms=holder_fails(NEVER_DONE))],
+        {PAUSE: {DONE_TWICE}, PAUSE_AND_CANCEL: {STRAY_CHARGE}, KILL_AND_CANCEL: {STRAY_CHARGE}}
+        | holder_fails(DONE_TWICE),
+        [
+            Recipe("idempotency_key"),
+            Recipe(
+                "claim_first", harms=holder_fails(NEVER_DONE) | {KILL_AND_CANCEL: {NEVER_DONE}}
+            ),
+        ],
     ),
     Kind(
         Tick,
@@ -155,5 +172,18 @@ KINDS = [
         Program(plain.run_tick),
         {NONE: {DONE_TWICE}, PAUSE: {DONE_TWICE}} | holder_fails(NEVER_DONE),
         [Recipe("tick_key", harms=holder_fails(NEVER_DONE))],
+    ),
+    Kind(
+        Lead,
+        (NONE, DEPOSED, KILL, LOST_REPLY, ERROR),
+        Program(plain.lead),
+        {DEPOSED: {SPLIT_BRAIN}},
+        [
+            Recipe("leader_version"),
+            Recipe("leader_fence", (OLD_TOKENS,)),
+            Recipe("leader_advisory", (SHORT_PAUSE,), product="PostgreSQL"),
+            Recipe("leader_get_lock", DATABASE_LOCK, product="MariaDB"),
+        ],
+        retry_faults=(),
     ),
 ]

@@ -6,6 +6,7 @@ from dataclasses import dataclass
 
 from job import CAME_BACK, LOST_UPDATE, Job
 from lease import Lease
+from redis import Redis
 from servers import wait_until
 from worker import ACQUIRE, CONNECT, RELEASE, WORK, Ending, Step, Worker
 
@@ -16,13 +17,15 @@ OTHER_CLIENT = ThreadPoolExecutor(max_workers=1)
 class Run:
     """Two workers on fresh data. A fault strikes before step `point` of the first."""
 
-    def __init__(self, job: Job, point: int) -> None:
+    def __init__(self, job: Job, point: int, redis: Redis) -> None:
         job.reset()
         self.job = job
         self.point = point
-        self.lease = Lease()
+        self.lease = Lease(redis)
         self.first = Worker(self.lease, amount=1)
         self.second = Worker(self.lease, amount=10)
+        # It gets the first worker's job if that has failed.
+        self.repeater = Worker(self.lease, amount=1)
         self.other: Future[None] | None = None
         self.found: set[str] = set()
 
@@ -61,14 +64,27 @@ class Run:
         self.meanwhile(self.run_second)
 
     def hand_over(self) -> None:
-        """Lets the next holder do the job after the first one has ended."""
+        """Lets the next holder do its job after the first one has ended."""
         if self.first.ending is not Ending.DONE:
             self.found |= self.job.after_failure(self.second)
         self.run_second()
+        if not self.job.is_shared:
+            self.submit_again()
+
+    def submit_again(self) -> None:
+        """Repeats the first worker's job unless it has returned, as a queue does."""
+        if self.first.ending is not Ending.DONE:
+            self.job.run(self.repeater)
+            self.expect(self.repeater, Ending.DONE)
+
+    def cancel(self) -> None:
+        """The second worker takes the lock, and cancels the order if that is pending."""
+        with self.second:
+            self.job.cancel()
 
     def harms(self) -> set[str]:
-        workers = [worker for worker in (self.first, self.second) if worker.steps]
-        mistakes = self.first.mistakes | self.second.mistakes
+        workers = [it for it in (self.first, self.second, self.repeater) if it.steps]
+        mistakes = {mistake for worker in workers for mistake in worker.mistakes}
         return self.found | mistakes | self.job.harms(workers)
 
 
@@ -79,10 +95,41 @@ def no_fault(run: Run) -> None:
 
 def pause(run: Run) -> None:
     run.strike(run.take_over)
-    run.run_first(Ending.DONE, Ending.FAILED)
-    # Only a connection that breaks once COMMIT was sent is a reason to fail.
+    run.run_first(Ending.DONE, Ending.FAILED, Ending.LATE_RELEASE)
+    # Apart from the release, only a connection that breaks after COMMIT is a reason to fail.
     if not (run.first.steps[0].name == CONNECT and has_sent_commit(run.first)):
-        run.expect(run.first, Ending.DONE)
+        run.expect(run.first, Ending.DONE, Ending.LATE_RELEASE)
+    run.submit_again()
+
+
+def pause_and_cancel(run: Run) -> None:
+    def take_over(_: Step) -> None:
+        run.first.lose_lock()
+        run.meanwhile(run.cancel)
+
+    run.strike(take_over)
+    run.run_first(Ending.DONE, Ending.LATE_RELEASE)
+    run.submit_again()
+
+
+def kill_and_cancel(run: Run) -> None:
+    run.strike(lambda _: run.first.kill())
+    run.run_first(Ending.KILLED)
+    run.cancel()
+    run.submit_again()
+
+
+def depose(run: Run) -> None:
+    """A new leader is elected during a pause. If it has to step down, it is elected again."""
+
+    def elect(_: Step) -> None:
+        run.first.lose_lock()
+        run.meanwhile(lambda: run.run_second(Ending.DONE, Ending.GAVE_UP))
+
+    run.strike(elect)
+    run.run_first(Ending.DONE, Ending.FAILED, Ending.LATE_RELEASE)
+    if run.second.ending is not Ending.DONE:
+        run.run_second()
 
 
 def has_sent_commit(worker: Worker) -> bool:
@@ -154,7 +201,8 @@ def lost_reply_and_pause(run: Run) -> None:
     """The next holder writes before the SDK sends the write again."""
     run.strike(lose_reply)
     run.strike(run.take_over, later=1)
-    run.run_first(Ending.DONE)
+    run.run_first(Ending.LATE_RELEASE)
+    run.submit_again()
     write, repeat = run.first.steps[run.point : run.point + 2]
     assert write.name == repeat.name, "the SDK did not retry"
 
@@ -232,6 +280,9 @@ def can_fail(step: Step) -> bool:
 
 NONE = Fault("no fault", no_fault)
 PAUSE = Fault("pause", pause, anywhere)
+PAUSE_AND_CANCEL = Fault("pause, cancel", pause_and_cancel, anywhere)
+KILL_AND_CANCEL = Fault("kill, cancel", kill_and_cancel, anywhere)
+DEPOSED = Fault("deposed", depose, anywhere)
 SAME_TOKEN = Fault("pause, same token", pause_with_same_token, anywhere)
 OLD_TOKENS = Fault("old tokens", old_tokens)
 SHORT_PAUSE = Fault("short pause", short_pause, anywhere)

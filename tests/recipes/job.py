@@ -12,10 +12,15 @@ HALF_DONE = "half done"
 HALF_DONE_FOR_A_WHILE = "half done until the next holder"
 DUPLICATE = "duplicate"
 CAME_BACK = "deleted row came back"
+STRAY_CHARGE = "cancelled order charged"
+SPLIT_BRAIN = "deposed leader wrote"
 
 
 class Job(ABC):
     """One program and its data. Creating it creates the tables."""
+
+    # Whether the next holder takes the first one's place, so that no job is submitted again.
+    is_shared = False
 
     def __init__(self, program: Program) -> None:
         self.program = program
@@ -55,6 +60,9 @@ class Job(ABC):
         return
 
     def cancel_wait(self, worker: Worker) -> None:
+        raise NotImplementedError
+
+    def cancel(self) -> None:
         raise NotImplementedError
 
     def after_failure(self, next_holder: Worker) -> set[str]:

@@ -1,26 +1,26 @@
-"""A lock whose lease runs out when the test says so."""
+"""redis-py's own lock on a real Redis. Its lease runs out when the test says so."""
 
-from threading import Condition
+from redis import Redis
+from redis.lock import Lock
+
+NAME = "orders"
 
 
 class Lease:
-    def __init__(self) -> None:
-        self.changed = Condition()
-        self.holder: object = None
+    def __init__(self, redis: Redis) -> None:
+        redis.delete(NAME)
+        self.redis = redis
+        # redis-py has no fencing tokens, so the test counts the grants.
         self.token = 0
 
-    def acquire(self, client: object) -> int:
-        """Waits for the lock, and returns the fencing token."""
-        with self.changed:
-            is_free = self.changed.wait_for(lambda: self.holder is None, 60)
-            assert is_free, "the lock was never released"
-            self.holder = client
-            self.token += 1
-            return self.token
+    def new_lock(self) -> Lock:
+        return Lock(self.redis, NAME, 600, sleep=0.001, blocking_timeout=60, thread_local=False)
 
-    def release(self, client: object) -> None:
-        """Does nothing if the client has lost the lock. The test calls it to end a lease."""
-        with self.changed:
-            if self.holder is client:
-                self.holder = None
-                self.changed.notify_all()
+    def next_token(self) -> int:
+        self.token += 1
+        return self.token
+
+    def expire(self, lock: Lock) -> None:
+        """Does nothing unless this lock is held."""
+        if lock.owned():
+            self.redis.pexpire(NAME, 0)

@@ -21,6 +21,7 @@ from faults import Fault, Run, no_fault
 from job import Job
 from payments import PaymentService, payment_service
 from printed import Program
+from redis import Redis
 from worker import OPEN_TRANSACTION
 
 
@@ -52,7 +53,8 @@ def cases(
         return
     product, errors = (None, {}) if isinstance(store, Aws) else (store.product, store.errors())
     recipes = [it for it in kind.recipes if it.name in wanted and it.product in (None, product)]
-    if recipes:
+    # A plain twin only shows that the faults do harm, so one setting of autocommit is enough.
+    if recipes and (isinstance(store, Aws) or store.autocommit):
         name = f"plain {kind.plain.function.__name__}"
         yield Case(name, True, store.name, job(kind.plain), kind.faults, kind.harms)
     for it in recipes:
@@ -60,9 +62,9 @@ def cases(
         yield Case(it.name, False, store.name, job(program), it.faults(kind), it.harms)
 
 
-def check(case: Case) -> tuple[int, list[str]]:
+def check(case: Case, redis: Redis) -> tuple[int, list[str]]:
     """Prints the harms of a case. Returns the number of runs, and each unexpected result."""
-    rehearsal = Run(case.job, 0)
+    rehearsal = Run(case.job, 0, redis)
     no_fault(rehearsal)
     steps = rehearsal.first.steps
     runs, cells, problems = 0, [], []
@@ -75,7 +77,7 @@ def check(case: Case) -> tuple[int, list[str]]:
         title = f"{case.name} ({case.store}), {fault.name}"
         harms, harmed = set(), 0
         for point in points:
-            run = Run(case.job, point)
+            run = Run(case.job, point, redis)
             fault.inject(run)
             if case.is_plain:
                 # The plain jobs do not roll back after an error.
@@ -107,6 +109,7 @@ def main() -> int:
     with ExitStack() as stack:
         postgres = stack.enter_context(servers.postgres())
         mariadb = stack.enter_context(servers.mariadb())
+        redis = stack.enter_context(Redis("127.0.0.1", stack.enter_context(servers.redis())))
         service = stack.enter_context(payment_service())
         stores: list[Database | Aws] = [stack.enter_context(moto())]
         stores += [Postgres(postgres, autocommit) for autocommit in (True, False)]
@@ -114,7 +117,7 @@ def main() -> int:
         for kind in KINDS:
             for store in stores:
                 for case in cases(kind, store, service, wanted):
-                    runs, unexpected = check(case)
+                    runs, unexpected = check(case, redis)
                     total += runs
                     problems += unexpected
                     executed.add(case.name)

@@ -3,7 +3,7 @@
 import json
 from typing import Any
 
-from interfaces import S3, Cursor, Key, Lock, Payments, Table, Work, Writes
+from interfaces import S3, Cursor, Decisions, Key, Lock, Payments, Table, Work, Writes
 
 
 def read(db: Cursor, sql: str, *values: object) -> Any:
@@ -62,11 +62,11 @@ def create_invoice(db: Cursor, lock: Lock, order_id: int, work: Work) -> None:
             write(db, "INSERT INTO invoices VALUES (%s, %s)", order_id, work(order_id))
 
 
-def transfer(db: Cursor, lock: Lock, source: int, target: int, amount: int) -> None:
+def transfer(db: Cursor, lock: Lock, source: int, target: int, cents: int) -> None:
     balance = "SELECT balance FROM accounts WHERE id = %s"
     with lock:
-        debited = read_existing(db, balance, source) - amount
-        credited = read_existing(db, balance, target) + amount
+        debited = read_existing(db, balance, source) - cents
+        credited = read_existing(db, balance, target) + cents
         write(db, "UPDATE accounts SET balance = %s WHERE id = %s", debited, source)
         write(db, "UPDATE accounts SET balance = %s WHERE id = %s", credited, target)
 
@@ -75,15 +75,15 @@ FINISHED_JOBS = "CREATE TABLE steps (job varchar(64))"
 
 
 def shared_transfer(
-    db: Cursor, lock: Lock, job: str, source: int, target: int, amount: int
+    db: Cursor, lock: Lock, job_id: str, source: int, target: int, cents: int
 ) -> None:
     add = "UPDATE accounts SET balance = balance + %s WHERE id = %s"
     with lock:
-        if read(db, "SELECT 1 FROM steps WHERE job = %s", job) is None:
-            for account, change in [(source, -amount), (target, amount)]:
+        if read(db, "SELECT 1 FROM steps WHERE job = %s", job_id) is None:
+            for account, change in [(source, -cents), (target, cents)]:
                 if write(db, add, change, account) == 0:
                     raise LookupError("no such account")
-            write(db, "INSERT INTO steps VALUES (%s)", job)
+            write(db, "INSERT INTO steps VALUES (%s)", job_id)
 
 
 def charge_order(db: Cursor, lock: Lock, order_id: int, payments: Payments) -> None:
@@ -98,3 +98,11 @@ def run_tick(db: Cursor, lock: Lock, job: str, tick: int, work: Writes) -> None:
         db.execute("BEGIN")
         work(db)
         db.execute("COMMIT")
+
+
+def lead(db: Cursor, lock: Lock, decisions: Decisions) -> None:
+    with lock:
+        for write_decision in decisions:
+            db.execute("BEGIN")
+            write_decision(db)
+            db.execute("COMMIT")

@@ -11,7 +11,7 @@ from typing import Any
 
 FOLDER = Path(__file__).resolve().parents[2] / "crates/fencepost-report/src/recipe"
 MARKER = "# printed from here\n"
-MAX_LINES = 27
+MAX_LINES = 30
 MAX_COLUMNS = 96
 
 sys.path.append(str(FOLDER))

@@ -1,4 +1,4 @@
-"""Starts PostgreSQL and MariaDB on free loopback ports, each in a temporary folder."""
+"""Starts PostgreSQL, MariaDB and Redis on free loopback ports, each in a temporary folder."""
 
 import os
 import shutil
@@ -64,6 +64,19 @@ def mariadb() -> Iterator[int]:
             --skip-ssl --innodb-lock-wait-timeout=10 --loose-innodb-snapshot-isolation=OFF"""
         command = [str(find("mariadbd")), *shared, *options.split()]
         with running(command, folder, "ready for connections", signal.SIGTERM):
+            yield port
+
+
+@contextmanager
+def redis() -> Iterator[int]:
+    """Yields the port."""
+    with TemporaryDirectory() as folder:
+        port = free_port()
+        # Debian's `redis-server` is a link, and the program behind it looks at its own name.
+        server = shutil.which("redis-server")
+        assert server, "redis-server is not installed"
+        command = [server, "--bind", "127.0.0.1", "--port", str(port), "--save", ""]
+        with running(command, folder, "Ready to accept connections", signal.SIGTERM):
             yield port
 
 

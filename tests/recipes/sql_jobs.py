@@ -1,17 +1,23 @@
 """The jobs whose data is in PostgreSQL or MariaDB."""
 
 from abc import abstractmethod
+from collections.abc import Iterator
+from contextlib import closing
 from functools import partial
+from itertools import groupby
 from typing import Any
 
 import cursor
-from database import Database, query
+from database import Database
 from job import (
     DONE_TWICE,
     DUPLICATE,
     HALF_DONE,
     HALF_DONE_FOR_A_WHILE,
+    LOST_UPDATE,
     NEVER_DONE,
+    SPLIT_BRAIN,
+    STRAY_CHARGE,
     Job,
     harms_in_sum,
     times_added,
@@ -21,7 +27,8 @@ from printed import Program, parameters
 from worker import CONNECT, Ending, Worker
 
 ID = 42
-TABLES = "orders, invoices, accounts, steps, ticks"
+DECISIONS = 2
+TABLES = "orders, invoices, accounts, jobs, steps, ticks, leadership"
 
 
 class SqlJob(Job):
@@ -38,6 +45,7 @@ class SqlJob(Job):
         database.query(f"DROP TABLE IF EXISTS {TABLES}")
         statements = [*self.schema, *program.once]
         self.tables = [it.split()[2] for it in statements if it.startswith("CREATE TABLE")]
+        self.first_rows = self.rows + [it for it in statements if it.startswith("INSERT")]
         for sql in statements:
             database.query(sql)
 
@@ -46,7 +54,7 @@ class SqlJob(Job):
         """The job's arguments, apart from the connection and the lock."""
 
     def reset(self) -> None:
-        for sql in [f"DELETE FROM {table}" for table in self.tables] + self.rows:
+        for sql in [f"DELETE FROM {table}" for table in self.tables] + self.first_rows:
             self.database.query(sql)
 
     def run(self, worker: Worker) -> None:
@@ -57,14 +65,19 @@ class SqlJob(Job):
             else:
                 db = cursor.SteppedCursor(worker, self.database.session())
                 access = {"db": db, "lock": worker}
-            self.program.function(**access, **self.arguments(worker))
+            if "job_id" in parameters(self.program):
+                access["job_id"] = worker.job_id
+            self.program.function(**access | self.arguments(worker))
 
-    def write(self, sql: str) -> None:
-        """Uses a connection of its own, because the statement may wait for a row lock."""
+    def write(self, sql: str) -> int:
+        """Returns the number of changed rows. It may wait, so it has its own connection."""
         session = self.database.session()
-        query(session.connection, sql)
+        with closing(session.connection.cursor()) as statement:
+            statement.execute(sql)
+            count = int(statement.rowcount)
         session.connection.commit()
         session.give_back()
+        return count
 
     def value(self, sql: str) -> Any:
         """The first value of the result; `None` if there is no row."""
@@ -114,6 +127,7 @@ class UpdateRow(SqlJob):
 class CheckThenInsert(SqlJob):
     """All workers create the invoice of the same order."""
 
+    is_shared = True
     schema = [*SqlJob.schema, "CREATE TABLE invoices (order_id int, amount bigint)"]
 
     def arguments(self, worker: Worker) -> dict[str, Any]:
@@ -140,7 +154,7 @@ class Transfer(SqlJob):
     rows = [f"INSERT INTO accounts (id, balance) VALUES (1, 0), ({ID}, 0)"]
 
     def arguments(self, worker: Worker) -> dict[str, Any]:
-        return {"source": 1, "target": ID, "amount": worker.amount}
+        return {"source": 1, "target": ID, "cents": worker.amount}
 
     def moved(self) -> tuple[int, int | None]:
         """The sums of the debits and of the credits; `None` if the account is deleted."""
@@ -159,14 +173,19 @@ class Transfer(SqlJob):
         return harms
 
     def obstruct(self, worker: Worker) -> None:
-        self.write("UPDATE accounts SET version = version + 1")
+        self.write(f"INSERT INTO jobs VALUES ('{worker.job_id}')")
+
+    def clear_obstruction(self) -> None:
+        self.database.query("DELETE FROM jobs")
 
 
 class SharedTransfer(Transfer):
     """All workers make the same transfer."""
 
+    is_shared = True
+
     def arguments(self, worker: Worker) -> dict[str, Any]:
-        return {"job": "transfer-7", "source": 1, "target": ID, "amount": 1}
+        return {"job_id": "transfer-7", "source": 1, "target": ID, "cents": 1}
 
     def after_failure(self, next_holder: Worker) -> set[str]:
         debits, credits = self.moved()
@@ -189,25 +208,39 @@ class SharedTransfer(Transfer):
 class CallService(SqlJob):
     """All workers charge the same pending order."""
 
+    is_shared = True
     schema = ["CREATE TABLE orders (id int PRIMARY KEY, state varchar(16), note int)"]
     rows = [f"INSERT INTO orders (id, state) VALUES ({ID}, 'pending')"]
 
     def reset(self) -> None:
         super().reset()
         self.service.charges.clear()
+        self.is_cancelled = False
+
+    def cancel(self) -> None:
+        version = ", version = version + 1" if "ADD version" in self.once else ""
+        cancel = f"UPDATE orders SET state = 'cancelled'{version} WHERE state = 'pending'"
+        self.is_cancelled = self.write(cancel) == 1
 
     def arguments(self, worker: Worker) -> dict[str, Any]:
         return {"order_id": ID, "payments": PaymentClient(worker, self.service)}
 
     def harms(self, workers: list[Worker]) -> set[str]:
+        if self.is_cancelled:
+            return {STRAY_CHARGE} if self.service.charges else set()
         harms = harms_in_count(len(self.service.charges), workers, DONE_TWICE)
-        if any_returned(workers) and self.value("SELECT state FROM orders") == "pending":
+        if any_returned(workers) and self.value("SELECT state FROM orders") in (
+            "pending",
+            "charging",
+        ):
             harms.add("not recorded")
         return harms
 
 
 class Tick(SqlJob):
     """All workers run tick 1, as machines with different clocks do. It adds 1 to a row."""
+
+    is_shared = True
 
     def reset(self) -> None:
         super().reset()
@@ -238,6 +271,35 @@ class Tick(SqlJob):
 
     def clear_obstruction(self) -> None:
         self.database.query("DELETE FROM ticks")
+
+
+class Lead(SqlJob):
+    """Each worker leads for one term. Each decision appends the leader's digit to a number."""
+
+    is_shared = True
+
+    def arguments(self, worker: Worker) -> dict[str, Any]:
+        def write_decision(db: cursor.SteppedCursor) -> None:
+            db.execute("UPDATE orders SET state = 10 * state + %s", [digit(worker)])
+
+        def decisions() -> Iterator[object]:
+            for _ in range(DECISIONS):
+                yield worker.work(write_decision)
+
+        return {"decisions": decisions()}
+
+    def harms(self, workers: list[Worker]) -> set[str]:
+        written = str(self.value("SELECT state FROM orders"))
+        terms = [leader for leader, _ in groupby(written)]
+        harms = set() if len(terms) == len(set(terms)) else {SPLIT_BRAIN}
+        for worker in workers:
+            if worker.ending is Ending.DONE and written.count(str(digit(worker))) != DECISIONS:
+                harms.add(LOST_UPDATE)
+        return harms
+
+
+def digit(leader: Worker) -> int:
+    return len(str(leader.amount))
 
 
 def any_returned(workers: list[Worker]) -> bool:

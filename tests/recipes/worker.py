@@ -4,13 +4,14 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
 from enum import Enum
-from typing import TypeVar
+from typing import Any, TypeVar
 
 import psycopg2
 import pymysql
 from botocore.exceptions import ClientError
 from database import Session
 from lease import Lease
+from redis.exceptions import LockNotOwnedError
 
 T = TypeVar("T")
 
@@ -35,6 +36,7 @@ class Ending(Enum):
     MISSING = "reported a missing row"
     GAVE_UP = "gave up"
     FAILED = "raised an error"
+    LATE_RELEASE = "got an error from its release"
     KILLED = "was killed"
 
 
@@ -51,8 +53,10 @@ class Step:
 class Worker:
     def __init__(self, lease: Lease, amount: int) -> None:
         self.lease = lease
+        self.lock = lease.new_lock()
         # Each worker adds another power of ten, so a sum shows whose writes it contains.
         self.amount = amount
+        self.job_id = f"job-{amount}"
         self.steps: list[Step] = []
         self.before_step: Callable[[Step], None] = lambda step: None
         self.session: Session | None = None
@@ -81,12 +85,12 @@ class Worker:
         """Ends the lease. For a lock in the database, ends the session instead."""
         if any(step.name == CONNECT for step in self.steps):
             self.end_session()
-        self.lease.release(self)
+        self.lease.expire(self.lock)
 
     def kill(self) -> None:
         self.is_killed = True
         self.end_session()
-        self.lease.release(self)
+        self.lease.expire(self.lock)
 
     def end_session(self) -> None:
         if self.session:
@@ -94,16 +98,16 @@ class Worker:
 
     def __enter__(self) -> int:
         self.begin(Step(ACQUIRE))
-        token = self.lease.acquire(self)
+        self.lock.__enter__()
         self.thinks_it_holds = True
-        return token
+        return self.lease.next_token()
 
-    def __exit__(self, *error: object) -> None:
+    def __exit__(self, *error: Any) -> None:
         self.begin(Step(RELEASE))
         if self.session and self.session.is_in_transaction():
             self.mistakes.add(OPEN_TRANSACTION)
         self.thinks_it_holds = False
-        self.lease.release(self)
+        self.lock.__exit__(*error)
 
     @contextmanager
     def running(self) -> Iterator[None]:
@@ -124,7 +128,11 @@ class Worker:
                 self.session = None
 
 
-def ending_of(error: Exception) -> Ending | None:
+def ending_of(error: BaseException) -> Ending | None:
+    if isinstance(error, LockNotOwnedError):
+        # It replaces the job's own exception, which has to be an expected one too.
+        is_expected = error.__context__ is None or ending_of(error.__context__)
+        return Ending.LATE_RELEASE if is_expected else None
     if type(error) is LookupError:
         return Ending.MISSING
     if isinstance(error, ClientError) and error.response["Error"]["Code"] == "NoSuchKey":

@@ -235,6 +235,11 @@ impl HistoryBuilder {
         self.decided(tenure, Access::Write { parent, version: parent + 1 }, None, true)
     }
 
+    /// The resource accepts the cancellation of the order that is pending at version `parent`.
+    pub fn cancels(self, tenure: &str, parent: u64) -> HistoryBuilder {
+        self.decided(tenure, Access::Write { parent, version: parent + 2 }, None, true)
+    }
+
     pub fn writes_sent_at(self, tenure: &str, parent: u64, sent: &str) -> HistoryBuilder {
         self.decided(tenure, Access::Write { parent, version: parent + 1 }, Some(sent), true)
     }

@@ -21,11 +21,11 @@ fencepost_model::named! {
         VersionCheck = "version check",
         /// add a unique index
         UniqueIndex = "unique index",
-        /// make all writes in one transaction, with a version check
+        /// make all writes in one transaction, together with the job's id
         OneTransaction = "one transaction",
         /// give each step a unique key, so that the next holder can finish the job
         ResumableSteps = "resumable steps",
-        /// send the job's id as an idempotency key, with a version check on the record of the call
+        /// claim the job, call with its id as the key, and record the call
         IdempotencyKey = "idempotency key",
         /// claim the job with a version check before you call
         ClaimFirst = "claim first",
@@ -49,6 +49,22 @@ impl Fix {
             Fix::VersionCheck => Some(Cure::VersionCheck),
             _ => None,
         }
+    }
+
+    /// The situation that the fix needs, to complete "if"; `None` if it fits every job of its kind.
+    pub const fn condition(self) -> Option<&'static str> {
+        match self {
+            Fix::InTransaction => Some("the data is in the lock's database"),
+            Fix::OneTransaction => Some("all writes go to one database"),
+            Fix::IdempotencyKey => Some("the service takes an idempotency key"),
+            Fix::TickKey => Some("the work only writes to one database"),
+            _ => None,
+        }
+    }
+
+    /// Its word as a part of a name, and as a term of `explain`.
+    pub fn term(self) -> String {
+        self.word().to_lowercase().replace(' ', "-")
     }
 
     pub fn of_gate(gate: Gate) -> Option<Fix> {

@@ -30,7 +30,7 @@ fencepost_model::named! {
 }
 
 pub struct KindFacts {
-    /// The workloads of this kind, beside the one with its own word. All others are `Row`.
+    /// The workloads of this kind, beside the one with its own word.
     workloads: &'static [&'static str],
     /// Its harm, to complete "Which faults can".
     pub harm: &'static str,
@@ -42,17 +42,21 @@ impl JobKind {
     pub const fn facts(self) -> KindFacts {
         use Fix::*;
         let (workloads, harm, fixes): (&[&str], &str, &[Fix]) = match self {
-            JobKind::Row => (&[], "damage the data", &[InTransaction, Fence, VersionCheck]),
+            JobKind::Row => {
+                (&["register", "flash-sale"], "damage the data", &[InTransaction, Fence, VersionCheck])
+            }
             JobKind::Repeatable => (&["cache-refill"], "make two clients do the work at once", &[]),
             JobKind::Create => (&[], "insert a record twice", &[InTransaction, UniqueIndex]),
             JobKind::Steps => (
-                &["transfer", "resumable-steps"],
+                &["transfer", "transfer-with-id", "resumable-steps"],
                 "leave the job half done, or do a step twice",
                 &[OneTransaction, ResumableSteps],
             ),
-            JobKind::Call => {
-                (&["claim-first"], "repeat a call, or damage its record", &[IdempotencyKey, ClaimFirst])
-            }
+            JobKind::Call => (
+                &["queue", "claim-call-record", "claim-first"],
+                "repeat a call, or damage its record",
+                &[IdempotencyKey, ClaimFirst],
+            ),
             JobKind::Tick => (&["scheduler"], "make a tick run twice", &[TickKey, HoldAtLeast]),
             JobKind::Leader => (
                 &[],
@@ -68,9 +72,13 @@ impl JobKind {
         let Some(name) = job.workload.or(lock.is_semaphore().then_some("pool")) else {
             return JobKind::Row.with_provider(lock.provider);
         };
+        JobKind::of_workload(name).unwrap_or_default().with_provider(lock.provider)
+    }
+
+    /// `None` for a workload with steps of its own. It gets the fixes of `Row`, but not their code.
+    pub fn of_workload(name: &str) -> Option<JobKind> {
         let mut kinds = JobKind::ALL.iter().map(|(kind, ..)| *kind);
-        let kind = kinds.find(|kind| kind.word() == name || kind.facts().workloads.contains(&name));
-        kind.unwrap_or_default().with_provider(lock.provider)
+        kinds.find(|kind| kind.word() == name || kind.facts().workloads.contains(&name))
     }
 
     fn with_provider(self, provider: Option<Gate>) -> JobKind {

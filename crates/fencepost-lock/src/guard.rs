@@ -113,6 +113,15 @@ impl<'a, E: ObservedEnv> Guard<'a, E> {
         }
     }
 
+    /// Cancels the order that is pending at version `parent`, so that nobody may have the provider do its job.
+    #[doc(hidden)]
+    pub async fn cancel(&self, parent: u64) -> Result<(), LockLost> {
+        match self.at_resource(ResourceOperation::Cancel { parent }).await? {
+            ResourceReply::Written { .. } => Ok(()),
+            _ => Err(LockLost::Notified),
+        }
+    }
+
     /// Asks the external provider, such as a payment service, to do a job. The job is identified by `job`,
     /// the version that the owner read from the resource. A rollback cannot undo it. Does nothing if there is
     /// no provider.

@@ -90,11 +90,8 @@ impl<E: ObservedEnv> Transaction<E> {
         if self.state.get() == State::Over {
             return Err(LockLost::Unknown);
         }
-        self.state.set(if matches!(operation, ResourceOperation::Read | ResourceOperation::Write { .. }) {
-            State::Open
-        } else {
-            State::Over
-        });
+        let is_last = matches!(operation, ResourceOperation::Commit | ResourceOperation::RollBack);
+        self.state.set(if is_last { State::Over } else { State::Open });
         let (lock, token, sequence) = (self.lock, self.token.get(), self.next_sequence());
         let request = ResourceRequest { lock, operation, token, sequence, transaction: Some(self.id) };
         let deadline = self.env.mono() + self.timeout;

@@ -45,6 +45,12 @@ named! {
         Tick = "tick",
         /// owners update a copy that they loaded before they had the lock, as from a cache or an old snapshot
         ReadBeforeLock = "read-before-lock",
+        /// owners have the provider charge a pending order, and then record that; some cancel the order instead
+        Call = "call",
+        /// like `call`, but owners first claim the order, and the next holder finishes a claimed one
+        ClaimCallRecord = "claim-call-record",
+        /// like `transfer`, but both writes carry the job's id, and the next holder repeats a job that is not committed
+        TransferWithId = "transfer-with-id",
     }
 }
 
@@ -63,8 +69,12 @@ impl UseCase {
         let (short, sentence) = match (self, property) {
             (UseCase::Queue, NO_LOST_UPDATE) => ("duplicates", "a message was processed twice"),
             (UseCase::FlashSale, NO_LOST_UPDATE) => ("oversold", "the same item was sold twice"),
-            (UseCase::Transfer, NO_LOST_UPDATE) => ("wrong balances", "money vanished or appeared"),
-            (UseCase::Transfer, COMPLETE) => ("money vanishes", "money vanished between two accounts"),
+            (UseCase::Transfer | UseCase::TransferWithId, NO_LOST_UPDATE) => {
+                ("wrong balances", "money vanished or appeared")
+            }
+            (UseCase::Transfer | UseCase::TransferWithId, COMPLETE) => {
+                ("money vanishes", "money vanished between two accounts")
+            }
             (UseCase::Document, NO_LOST_UPDATE) => ("lost edits", "an edit was lost"),
             (UseCase::Scheduler | UseCase::Tick, NO_LOST_UPDATE) => ("jobs run twice", "a job ran twice"),
             (UseCase::Scheduler, COMPLETE) | (UseCase::Tick, NO_SKIPPED_JOB) => {
@@ -73,6 +83,9 @@ impl UseCase {
             (UseCase::Create, NO_LOST_UPDATE) => ("duplicates", "a record was inserted twice"),
             (UseCase::ResumableSteps, NO_LOST_UPDATE) => ("repeated steps", "a step was done twice"),
             (UseCase::ClaimFirst, NO_LOST_UPDATE) => ("repeated calls", "a call was made twice"),
+            (UseCase::Call | UseCase::ClaimCallRecord, COMPLETE) => {
+                ("stray charges", "a cancelled order was charged")
+            }
             (UseCase::ClaimFirst, NO_SKIPPED_JOB) => ("lost calls", "a claimed call was never made"),
             (UseCase::Repeatable, EXCLUSIVE_BELIEF) => ("double work", "two clients did the work at once"),
             (UseCase::PackageManager, NO_LOST_UPDATE) => ("mixed upgrades", "two upgrades ran at once"),
@@ -106,6 +119,21 @@ impl UseCase {
     /// Whether each write inserts a record for its job, so that there is no row whose version could be checked.
     pub const fn inserts(self) -> bool {
         self.is_scheduled() || matches!(self, UseCase::Create)
+    }
+
+    /// Whether a job has to make both of two updates, or none.
+    pub const fn is_transfer(self) -> bool {
+        matches!(self, UseCase::Transfer | UseCase::TransferWithId)
+    }
+
+    /// Whether some owners cancel the order that others want to charge.
+    pub const fn has_cancellations(self) -> bool {
+        matches!(self, UseCase::Call | UseCase::ClaimCallRecord)
+    }
+
+    /// Whether the job is a call, so that it makes no sense without a provider.
+    pub const fn needs_provider(self) -> bool {
+        self.has_cancellations() || matches!(self, UseCase::ClaimFirst)
     }
 
     /// Whether an owner asks for a lock that it holds already.

@@ -99,6 +99,10 @@ impl Descriptor {
                 .for_each(|bounds| bounds.push(records));
             return claims;
         }
+        if context.workload.use_case() == Some(UseCase::Call) {
+            // A cancellation makes a newer version although the job is not done.
+            return claims;
+        }
         let at_resource = self.claims_at_resource(context);
         if let Some(updates) =
             at_resource.into_iter().find(|claim| claim.property == property_name::NO_LOST_UPDATE)

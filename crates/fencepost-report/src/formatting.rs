@@ -20,7 +20,7 @@ pub fn list(words: impl IntoIterator<Item: ToString>) -> String {
 }
 
 /// Joins alternatives: `a`, `a or b`, `a, b or c`.
-pub(crate) fn either(words: impl IntoIterator<Item: ToString>) -> String {
+pub fn either(words: impl IntoIterator<Item: ToString>) -> String {
     joined(words, "or")
 }
 

@@ -44,8 +44,7 @@ impl Job {
 }
 
 /// The names that only a job can have, each with the workload that simulates it.
-pub const JOB_WORKLOADS: [(&str, &str); 3] =
-    [("row", "register"), ("steps", "transfer"), ("call", "register")];
+pub const JOB_WORKLOADS: [(&str, &str); 2] = [("row", "register"), ("steps", "transfer")];
 
 fencepost_model::named! {
     /// A way to use a lock that no lock survives.

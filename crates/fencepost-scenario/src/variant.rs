@@ -82,8 +82,10 @@ impl Variant {
         let keeps_data = self.settings.get("data") == Some(&"here".into());
         if use_case.is_some_and(UseCase::inserts) && self.gate == Gate::IfVersion {
             Some(("gate", "a version check does not stop a second insert of one job; `once-per-key` does"))
-        } else if use_case == Some(UseCase::ClaimFirst) && self.provider.is_none() {
-            Some(("provider", "the workload `claim-first` has nobody to call; write `provider = \"none\"`"))
+        } else if use_case.is_some_and(UseCase::needs_provider) && self.provider.is_none() {
+            Some(("provider", "this workload has nobody to call; write `provider = \"none\"`"))
+        } else if use_case == Some(UseCase::ClaimCallRecord) && self.commit.is_transaction() {
+            Some(("commit", "a claim has to be committed before the call"))
         } else if keeps_data && self.commit.is_transaction() {
             Some((
                 "commit",

@@ -175,7 +175,7 @@ fn schedule_beginning(state: &mut WorldState, topology: &Topology) {
     // The final fault-free period must outlast an acquire that starts just before it and waits for its full
     // time-out.
     // A job of several steps can be judged only when it is over, so the period also outlasts the work of that acquire.
-    let has_steps = matches!(topology.roster.use_case, Some(UseCase::Transfer | UseCase::ClaimFirst));
+    let has_steps = topology.roster.use_case.is_some_and(|it| it.is_transfer() || it == UseCase::ClaimFirst);
     let last_work =
         if has_steps && state.plan.rules.outlasts_last_job { workload.hold.max() } else { Span::ZERO };
     let tail = topology.rules.calm_tail_length().max(workload.patience + last_work + Span::from_secs(1));

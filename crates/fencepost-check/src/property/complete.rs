@@ -1,8 +1,10 @@
-//! `complete`: a transfer makes both of its updates or none, and a scheduler runs every job.
+//! `complete`: a transfer makes both of its updates or none, a scheduler runs every job, and a charged order is
+//! not cancelled.
 //!
 //! No lock claims this property. It is checked at the end of the run, because until then a missing update may
 //! still be in flight.
 
+use super::cancelled_orders::Orders;
 use super::no_skipped_job::missed_job;
 use super::{EventSource, Property, RunEnd};
 use crate::{Findings, LockState, Rules};
@@ -11,12 +13,13 @@ use fencepost_model::{
     TenureId, UnclearReason, UseCase, property_name,
 };
 
-/// Checks that no transfer is left half done and no scheduled job is skipped.
+/// Checks that no transfer is left half done, no scheduled job is skipped, and no cancelled order is charged.
 #[derive(Default)]
 pub struct Complete {
     transfers: Vec<Transfer>,
     /// The scheduled jobs that ran.
     jobs: Vec<u64>,
+    orders: Orders,
 }
 
 /// One transfer between accounts, from its owner's first acquire to the next release.
@@ -37,18 +40,22 @@ impl Property for Complete {
     }
 
     fn offered(&self, _: &Rules, roster: &Roster) -> bool {
-        matches!(roster.use_case, Some(UseCase::Transfer | UseCase::Scheduler))
+        roster
+            .use_case
+            .is_some_and(|it| it == UseCase::Scheduler || it.is_transfer() || it.has_cancellations())
     }
 
     fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
         matches!(source, EventSource::Call | EventSource::Owner | EventSource::Resource)
     }
 
-    fn observe(&mut self, event: &Event, state: &LockState, _: &mut Findings) {
-        if state.roster().use_case == Some(UseCase::Transfer) {
-            self.follow_transfers(event);
-        } else {
-            self.jobs.extend(event.accepted().and_then(|(.., access)| access.completed_from()));
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        match state.roster().use_case {
+            Some(use_case) if use_case.is_transfer() => self.follow_transfers(event),
+            Some(UseCase::Scheduler) => {
+                self.jobs.extend(event.accepted().and_then(|(.., access)| access.completed_from()));
+            }
+            _ => self.orders.observe(event, state, findings),
         }
     }
 

@@ -32,6 +32,7 @@
 mod available;
 mod bounded_hold;
 mod callers;
+mod cancelled_orders;
 mod capacity;
 mod complete;
 mod deadlock_free;

@@ -14,7 +14,7 @@ use crate::lock_facts::LockFacts;
 use crate::margins::limits::LockLimits;
 use crate::margins::other_harms::FamilyMargin;
 use crate::margins::table::SearchedJob;
-use crate::missing::is_set_to;
+use crate::missing::{is_set_to, span_of};
 use crate::mistake::MistakeResult;
 use crate::mixed::MixedFaults;
 use crate::operations::OperationResult;
@@ -154,7 +154,9 @@ impl JobAnswer {
             },
             skipped: FamilyMargin::of_harm(&job.table, job.in_grid(row), Harm::Skipped),
             facts: None,
-            request_timeout: request_timeout(job.what_if.catalogue, &row.lock),
+            request_timeout: span_of(&row.lock, "acquire-timeout")
+                .filter(|limit| *limit > Span::ZERO)
+                .or_else(|| request_timeout(job.what_if.catalogue, &row.lock)),
             releases_blindly: is_set_to(&row.lock, "owner-check", false),
             warnings: warnings(&row.lock),
             keeps_data_with_lock: row.keeps_data_with_lock(),

@@ -3,7 +3,7 @@
 use super::{changed_lock, switches};
 use crate::fix::Fix;
 use crate::kind::JobKind;
-use crate::missing::span_of;
+use crate::missing::{is_set_to, span_of};
 use crate::rows::JobRow;
 use crate::scenarios::times::{whole_seconds, work_under};
 use fencepost_model::{Commit, Gate, Span};
@@ -18,10 +18,13 @@ impl Fix {
         let (lock, workload) = (&row.lock, row.workload());
         row.kind().facts().fixes.iter().copied().find(|fix| match fix {
             Fix::UniqueIndex | Fix::TickKey => lock.gate == Gate::OncePerKey,
-            Fix::OneTransaction => lock.commit == Commit::BeforeRelease && lock.gate == Gate::IfVersion,
+            Fix::OneTransaction => {
+                let has_id = workload == "transfer-with-id" && lock.gate == Gate::OncePerKey;
+                lock.commit == Commit::BeforeRelease && (has_id || lock.gate == Gate::IfVersion)
+            }
             Fix::ResumableSteps => workload == "resumable-steps" && lock.gate == Gate::OncePerKey,
             Fix::IdempotencyKey => {
-                workload != "claim-first"
+                !["call", "claim-first"].contains(&workload)
                     && lock.provider == Some(Gate::OncePerKey)
                     && lock.gate != Gate::None
             }
@@ -34,7 +37,7 @@ impl Fix {
     pub(crate) fn applied_to(self, row: &JobRow, vocabulary: &Vocabulary) -> Option<JobRow> {
         let name = match self.cure() {
             Some(cure) => format!("{}{}", Cure::split(&row.lock.name).0, cure.suffix()),
-            None => format!("{}-{}", row.lock.name, self.word().to_lowercase().replace(' ', "-")),
+            None => format!("{}-{}", row.lock.name, self.term()),
         };
         Some(JobRow {
             lock: Variant { name, ..self.changed_lock(row, vocabulary)? },
@@ -48,10 +51,8 @@ impl Fix {
         match self {
             Fix::ResumableSteps => Job { workload: Some("resumable-steps"), ..row.job },
             Fix::ClaimFirst => Job { workload: Some("claim-first"), ..row.job },
-            Fix::OneTransaction => Job { workload: Some("steps"), ..row.job },
-            Fix::IdempotencyKey if row.workload() == "claim-first" => {
-                Job { workload: Some("call"), ..row.job }
-            }
+            Fix::OneTransaction => Job { workload: Some("transfer-with-id"), ..row.job },
+            Fix::IdempotencyKey => Job { workload: Some("claim-call-record"), ..row.job },
             // The usual work is a share of the lease, and must not follow the new one.
             Fix::Expiry => Job { work: Some(work_under(&row.job, &row.lock)), ..row.job },
             _ => row.job,
@@ -62,13 +63,19 @@ impl Fix {
         let lock = &row.lock;
         let with = |gate, commit| Some(Variant { gate, commit, ..lock.clone() });
         match self {
+            Fix::InTransaction if is_set_to(lock, "data", "elsewhere") => None,
+            // Under the lock of a transaction, nobody would see a leader's decisions before the end of its term.
+            Fix::InTransaction if row.kind() == JobKind::Leader && ends_with_transaction(lock) => None,
             Fix::InTransaction | Fix::Fence | Fix::VersionCheck => self.cure()?.applied_to(lock, vocabulary),
             Fix::UniqueIndex | Fix::TickKey => with(Gate::OncePerKey, lock.commit),
-            Fix::OneTransaction => with(Gate::IfVersion, Commit::BeforeRelease),
+            Fix::OneTransaction => with(Gate::OncePerKey, Commit::BeforeRelease),
             Fix::ResumableSteps => with(Gate::OncePerKey, Commit::AtOnce),
-            Fix::ClaimFirst => with(Gate::IfVersion, Commit::AtOnce),
+            Fix::ClaimFirst => {
+                let provider = lock.provider.map(|_| Gate::None);
+                Some(Variant { provider, ..with(Gate::IfVersion, Commit::AtOnce)? })
+            }
             Fix::IdempotencyKey => {
-                Some(Variant { provider: Some(Gate::OncePerKey), gate: Gate::IfVersion, ..lock.clone() })
+                Some(Variant { provider: Some(Gate::OncePerKey), ..with(Gate::IfVersion, Commit::AtOnce)? })
             }
             Fix::CommitFirst => {
                 with(lock.gate, Commit::BeforeRelease).filter(|_| lock.commit == Commit::AfterRelease)
@@ -81,6 +88,10 @@ impl Fix {
                 .then(|| lock.with_option("replication", "sync".into(), vocabulary))?,
         }
     }
+}
+
+fn ends_with_transaction(lock: &Variant) -> bool {
+    lock.descriptor.name == "sql-for-update" || is_set_to(lock, "scope", "transaction")
 }
 
 /// A lock that ends with its session has a bound on its outages, and needs no expiry.

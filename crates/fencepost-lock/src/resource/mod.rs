@@ -64,6 +64,10 @@ pub enum ResourceOperation {
         /// The version on which the new one is based.
         parent: u64,
     },
+    /// A write that cancels the pending order. It raises the version by two, and so skips a claim and its record.
+    Cancel {
+        parent: u64,
+    },
     Commit,
     RollBack,
     Charge {
@@ -83,7 +87,9 @@ impl ResourceOperation {
     /// The version on which a write or a job is based; `None` if nothing is written.
     pub const fn parent(self) -> Option<u64> {
         match self {
-            ResourceOperation::Write { parent } | ResourceOperation::Charge { job: parent } => Some(parent),
+            ResourceOperation::Write { parent }
+            | ResourceOperation::Cancel { parent }
+            | ResourceOperation::Charge { job: parent } => Some(parent),
             ResourceOperation::Read | ResourceOperation::Commit | ResourceOperation::RollBack => None,
         }
     }
@@ -179,16 +185,12 @@ impl Resource {
         match request.operation {
             ResourceOperation::Commit => CheckResult::Done(self.commit(request)),
             ResourceOperation::RollBack => CheckResult::Done(self.roll_back(request)),
-            ResourceOperation::Read | ResourceOperation::Write { .. } | ResourceOperation::Charge { .. }
-                if row.is_locked_for(self.gate, &request) =>
-            {
+            _ if row.is_locked_for(self.gate, &request) => {
                 let ticket = self.tickets.issue();
                 row.queue.push_back((ticket, request));
                 CheckResult::Waits(ticket)
             }
-            ResourceOperation::Read | ResourceOperation::Write { .. } | ResourceOperation::Charge { .. } => {
-                row.check(self.gate, request)
-            }
+            _ => row.check(self.gate, request),
         }
     }
 

@@ -1,6 +1,6 @@
 //! The versioned value that a lock protects, and the checks (gates) that accept or refuse requests for it.
 
-use super::{Decision, ResourceReply, ResourceRequest, ResourceResult};
+use super::{Decision, ResourceOperation, ResourceReply, ResourceRequest, ResourceResult};
 use fencepost_model::{Access, Gate, Site, Token};
 use std::collections::BTreeMap;
 
@@ -103,7 +103,8 @@ impl Register {
         let reply = match request.operation.parent() {
             None => ResourceReply::Read { version: self.version },
             Some(parent) => {
-                self.version += 1;
+                let is_cancellation = matches!(request.operation, ResourceOperation::Cancel { .. });
+                self.version += if is_cancellation { 2 } else { 1 };
                 if gate == Gate::OncePerKey {
                     self.written.insert(parent, self.version);
                 }

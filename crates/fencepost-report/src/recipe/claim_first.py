@@ -5,7 +5,7 @@ from interfaces import Cursor, Lock, Payments
 
 # printed from here
 # Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
-def charge_order(db: Cursor, lock: Lock, order_id: int, payments: Payments) -> None:
+def charge_at_most_once(db: Cursor, lock: Lock, order_id: int, payments: Payments) -> None:
     write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND version = %s"
     for _ in range(5):  # a retry releases the lock, takes it again and reads again
         with lock:

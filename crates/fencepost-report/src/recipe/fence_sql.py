@@ -10,7 +10,8 @@ from interfaces import Cursor, FencedLock, Work
 # printed from here
 # Once: ALTER TABLE orders ADD fence bigint NOT NULL DEFAULT 0
 # Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
-def update_order(db: Cursor, lock: FencedLock, order_id: int, work: Work) -> None:
+# Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
+def update_order(db: Cursor, lock: FencedLock, order_id: int, job_id: str, work: Work) -> None:
     store_token = "UPDATE orders SET fence = %s WHERE id = %s AND fence < %s"
     write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND fence = %s"
     for _ in range(5):  # a retry releases the lock, takes it again and reads again
@@ -23,12 +24,16 @@ def update_order(db: Cursor, lock: FencedLock, order_id: int, work: Work) -> Non
                 row = db.fetchone()
                 if row is None:
                     raise LookupError("no such order")
+                db.execute("SELECT 1 FROM jobs WHERE id = %s", [job_id])
+                if db.fetchone() is not None:
+                    return  # an earlier attempt has committed
                 if is_newest:
                     db.execute("COMMIT")  # from now on, the row refuses earlier holders
                     db.execute("BEGIN")
                     db.execute(write, [work(row[0]), order_id, token])
                     if db.rowcount == 1:  # MySQL counts changed rows, so `write` raises version
-                        db.execute("COMMIT")  # do not retry an error: it may have committed
+                        db.execute("INSERT INTO jobs (id) VALUES (%s)", [job_id])
+                        db.execute("COMMIT")
                         return
             finally:
                 db.execute("ROLLBACK")  # does nothing after COMMIT

@@ -1,4 +1,4 @@
-"""Calls an outside service with an idempotency key, and records it with a version check."""
+"""Claims an order with a version check, calls a service with a key, and records the call."""
 
 from interfaces import Cursor, Lock, Payments
 
@@ -6,7 +6,7 @@ from interfaces import Cursor, Lock, Payments
 # printed from here
 # Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
 def charge_order(db: Cursor, lock: Lock, order_id: int, payments: Payments) -> None:
-    write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND version = %s"
+    change = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s"
     for _ in range(5):  # a retry releases the lock, takes it again and reads again
         with lock:
             try:
@@ -16,14 +16,18 @@ def charge_order(db: Cursor, lock: Lock, order_id: int, payments: Payments) -> N
                 if row is None:
                     raise LookupError("no such order")
                 state, version = row
-                if state != "pending":
+                if state == "pending":
+                    db.execute(change + " AND version = %s", ["charging", order_id, version])
+                    if db.rowcount == 0:
+                        continue  # somebody else has written, and may have cancelled it
+                elif state != "charging":
                     return
-                # The key is the order's id. Its version would change between two attempts.
+                db.execute("COMMIT")
                 payments.charge(order_id, idempotency_key=f"charge-{order_id}")
-                db.execute(write, ["paid", order_id, version])
-                if db.rowcount == 1:  # 0 if somebody else has written
-                    db.execute("COMMIT")
-                    return
+                db.execute("BEGIN")
+                db.execute(change + " AND state = 'charging'", ["paid", order_id])
+                db.execute("COMMIT")
+                return
             finally:
                 db.execute("ROLLBACK")  # does nothing after COMMIT
     raise RuntimeError("gave up after 5 attempts")

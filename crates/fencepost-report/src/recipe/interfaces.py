@@ -1,6 +1,6 @@
 """The types that the recipes name. fencepost does not print this file."""
 
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractContextManager
 from typing import Any, Protocol
 
@@ -30,7 +30,7 @@ class OperationalError(Exception):
     """Stands for the driver's exception for a broken connection, a deadlock or a time-out."""
 
 
-# Entering waits for the lock, and leaving releases it.
+# Entering waits for the lock, and leaving releases it. That may raise if the lease has run out.
 Lock = AbstractContextManager[object]
 # Entering also returns the fencing token of this grant, which is above 0.
 FencedLock = AbstractContextManager[int]
@@ -40,6 +40,8 @@ Connect = Callable[[], AbstractContextManager[Cursor]]
 Work = Callable[[Any], Any]
 # Does a job's writes in the transaction of the cursor, and does not commit.
 Writes = Callable[[Cursor], None]
+# A leader's decisions, each of which is made only when it is asked for.
+Decisions = Iterable[Writes]
 # boto3 creates its classes at run time.
 Table = Any
 S3 = Any

@@ -1,6 +1,8 @@
 //! The code that a user has to write for each fix. `tests/recipes` executes each file in this folder as it stands.
 
-use fencepost_job::Fix;
+mod conditions;
+
+use fencepost_job::{Fix, JobKind};
 
 /// The line of a recipe's file below which its text is printed.
 const FIRST_LINE: &str = "# printed from here\n";
@@ -26,22 +28,24 @@ pub struct RecipeFor<'a> {
     pub fix: Fix,
     /// The name of the lock's model.
     pub lock: &'a str,
-    /// Whether the job inserts a record, instead of updating one.
-    pub inserts: bool,
+    pub kind: JobKind,
 }
 
 impl RecipeFor<'_> {
-    /// `None` if the data cannot be in this store, or the fix needs no code.
-    pub fn in_store(self, store: DataStore) -> Option<&'static str> {
+    /// The code, below a comment for each of its conditions. `None` if the data cannot be in this store, or the fix
+    /// needs no code.
+    pub fn in_store(self, store: DataStore) -> Option<String> {
         let (_, printed) = self.file(store)?.split_once(FIRST_LINE).expect("each recipe has this line");
-        Some(printed)
+        let conditions = conditions::of(self.fix, printed).into_iter().map(|it| format!("# {it}\n"));
+        Some(String::from_iter(conditions) + printed)
     }
 
     /// The code for each store in which the data can be. The lock's own database comes first.
-    pub fn in_all_stores(self) -> Vec<(DataStore, &'static str)> {
+    pub fn in_all_stores(self) -> Vec<(DataStore, String)> {
         let mut stores = Vec::from_iter(DataStore::ALL.iter().map(|(store, ..)| *store));
         // The lock can share a transaction only with data in its own database.
-        stores.sort_by_key(|store| self.in_own_transaction(*store).is_none());
+        let of_row = RecipeFor { kind: JobKind::Row, ..self };
+        stores.sort_by_key(|store| of_row.in_own_transaction(*store).is_none());
         stores.into_iter().filter_map(|store| Some((store, self.in_store(store)?))).collect()
     }
 
@@ -49,6 +53,7 @@ impl RecipeFor<'_> {
         use DataStore::*;
         Some(match (self.fix, store) {
             (Fix::InTransaction, _) => self.in_own_transaction(store)?,
+            _ if self.kind == JobKind::Leader => self.of_leader(store)?,
             (Fix::VersionCheck, Postgres | Mysql) => include_str!("version_sql.py"),
             (Fix::VersionCheck, DynamoDb) => include_str!("version_dynamodb.py"),
             (Fix::VersionCheck, ObjectStore) => include_str!("version_object.py"),
@@ -65,21 +70,28 @@ impl RecipeFor<'_> {
         })
     }
 
+    fn of_leader(self, store: DataStore) -> Option<&'static str> {
+        use DataStore::*;
+        match (self.fix, store) {
+            (Fix::VersionCheck, Postgres | Mysql) => Some(include_str!("leader_version.py")),
+            (Fix::Fence, Postgres | Mysql) => Some(include_str!("leader_fence.py")),
+            _ => None,
+        }
+    }
+
     fn in_own_transaction(self, store: DataStore) -> Option<&'static str> {
         use DataStore::*;
-        let (update, insert) = match (self.lock, store) {
-            ("postgres-advisory", Postgres) => {
-                (include_str!("transaction_advisory.py"), include_str!("insert_advisory.py"))
-            }
-            ("mysql-get-lock", Mysql) => {
-                (include_str!("transaction_get_lock.py"), include_str!("insert_get_lock.py"))
-            }
-            ("sql-for-update", Postgres | Mysql) => {
-                (include_str!("transaction_row.py"), include_str!("insert_row.py"))
-            }
+        Some(match (self.lock, store, self.kind) {
+            ("postgres-advisory", Postgres, JobKind::Leader) => include_str!("leader_advisory.py"),
+            ("postgres-advisory", Postgres, JobKind::Create) => include_str!("insert_advisory.py"),
+            ("postgres-advisory", Postgres, _) => include_str!("transaction_advisory.py"),
+            ("mysql-get-lock", Mysql, JobKind::Leader) => include_str!("leader_get_lock.py"),
+            ("mysql-get-lock", Mysql, JobKind::Create) => include_str!("insert_get_lock.py"),
+            ("mysql-get-lock", Mysql, _) => include_str!("transaction_get_lock.py"),
+            ("sql-for-update", Postgres | Mysql, JobKind::Create) => include_str!("insert_row.py"),
+            ("sql-for-update", Postgres | Mysql, JobKind::Row) => include_str!("transaction_row.py"),
             _ => return None,
-        };
-        Some(if self.inserts { insert } else { update })
+        })
     }
 }
 
@@ -114,8 +126,18 @@ mod tests {
 
     #[test]
     fn the_code_for_the_database_of_the_lock_comes_first() {
-        let first = |lock| RecipeFor { fix: Fix::VersionCheck, lock, inserts: false }.in_all_stores()[0].0;
+        let first =
+            |lock| RecipeFor { fix: Fix::VersionCheck, lock, kind: JobKind::Row }.in_all_stores()[0].0;
         assert_eq!(first("mysql-get-lock"), DataStore::Mysql);
         assert_eq!(first("redis"), DataStore::Postgres);
+    }
+
+    #[test]
+    fn a_leader_never_gets_the_code_for_one_row() {
+        for &fix in JobKind::Leader.facts().fixes {
+            let all = RecipeFor { fix, lock: "postgres-advisory", kind: JobKind::Leader }.in_all_stores();
+            assert_eq!(all.is_empty(), fix == Fix::StopWhenTold, "{fix:?}");
+            assert!(all.iter().all(|(_, code)| code.contains("def lead(")), "{fix:?}");
+        }
     }
 }

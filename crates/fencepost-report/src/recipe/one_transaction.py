@@ -1,29 +1,28 @@
-"""Makes two writes in one transaction, each with a version check."""
+"""Makes two writes in one transaction, whose unique key lets the job be repeated."""
 
-from interfaces import Cursor, Lock
+from interfaces import Cursor, IntegrityError, Lock
 
 
 # printed from here
-# Once: ALTER TABLE accounts ADD version bigint NOT NULL DEFAULT 0
-def transfer(db: Cursor, lock: Lock, source: int, target: int, amount: int) -> None:
-    read = "SELECT balance, version FROM accounts WHERE id = %s"
-    write = "UPDATE accounts SET balance = %s, version = %s WHERE id = %s AND version = %s"
+# Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
+def transfer(db: Cursor, lock: Lock, job_id: str, source: int, target: int, cents: int) -> None:
+    write = "UPDATE accounts SET balance = balance + %s WHERE id = %s"
     for _ in range(5):  # a retry releases the lock, takes it again and reads again
         with lock:
             try:
                 db.execute("BEGIN")
-                written = 0
-                for account, change in [(source, -amount), (target, amount)]:
-                    db.execute(read, [account])
-                    row = db.fetchone()
-                    if row is None:
+                db.execute("SELECT 1 FROM jobs WHERE id = %s", [job_id])
+                if db.fetchone() is not None:
+                    return  # an earlier attempt has committed
+                db.execute("INSERT INTO jobs (id) VALUES (%s)", [job_id])
+                for account, change in [(source, -cents), (target, cents)]:
+                    db.execute(write, [change, account])
+                    if db.rowcount == 0:
                         raise LookupError("no such account")
-                    balance, version = row
-                    db.execute(write, [balance + change, version + 1, account, version])
-                    written += db.rowcount
-                if written == 2:  # fewer if somebody else has written
-                    db.execute("COMMIT")  # do not retry if this fails: it may have committed
-                    return
+                db.execute("COMMIT")
+                return
+            except IntegrityError:
+                continue  # a duplicate key: another holder has done this job
             finally:
-                db.execute("ROLLBACK")  # undoes both writes; does nothing after COMMIT
+                db.execute("ROLLBACK")  # undoes all writes; does nothing after COMMIT
     raise RuntimeError("gave up after 5 attempts")

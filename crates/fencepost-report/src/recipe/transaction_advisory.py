@@ -4,7 +4,8 @@ from interfaces import Connect, OperationalError, Work
 
 
 # printed from here
-def update_order(connect: Connect, order_id: int, work: Work) -> None:
+# Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
+def update_order(connect: Connect, order_id: int, job_id: str, work: Work) -> None:
     for _ in range(5):
         with connect() as db:  # closing the connection rolls back, and releases the lock
             try:
@@ -16,10 +17,15 @@ def update_order(connect: Connect, order_id: int, work: Work) -> None:
                 if row is None:
                     db.execute("ROLLBACK")
                     raise LookupError("no such order")
+                db.execute("SELECT 1 FROM jobs WHERE id = %s", [job_id])
+                if db.fetchone() is not None:
+                    db.execute("ROLLBACK")
+                    return  # an earlier attempt has committed
                 state = work(row[0])
                 db.execute("UPDATE orders SET state = %s WHERE id = %s", [state, order_id])
+                db.execute("INSERT INTO jobs (id) VALUES (%s)", [job_id])
             except OperationalError:
                 continue  # a broken connection or a time-out: nothing was committed
-            db.execute("COMMIT")  # releases the lock; do not retry, as it may have committed
+            db.execute("COMMIT")  # releases the lock
             return
     raise RuntimeError("gave up after 5 attempts")

@@ -4,7 +4,8 @@ from interfaces import Connect, OperationalError, Work
 
 
 # printed from here
-def update_order(connect: Connect, order_id: int, work: Work) -> None:
+# Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
+def update_order(connect: Connect, order_id: int, job_id: str, work: Work) -> None:
     for _ in range(5):
         with connect() as db:  # close it, do not pool it: that rolls back and releases the lock
             try:
@@ -17,11 +18,16 @@ def update_order(connect: Connect, order_id: int, work: Work) -> None:
                 if row is None:
                     db.execute("ROLLBACK")
                     raise LookupError("no such order")
+                db.execute("SELECT 1 FROM jobs WHERE id = %s", [job_id])
+                if db.fetchone() is not None:
+                    db.execute("ROLLBACK")
+                    return  # an earlier attempt has committed
                 state = work(row[0])
                 db.execute("UPDATE orders SET state = %s WHERE id = %s", [state, order_id])
+                db.execute("INSERT INTO jobs (id) VALUES (%s)", [job_id])
             except OperationalError:
                 continue  # a broken connection or a time-out: nothing was committed
-            db.execute("COMMIT")  # do not retry if this fails: it may have committed
+            db.execute("COMMIT")
             db.execute("SELECT RELEASE_LOCK(%s)", [f"order-{order_id}"])
             return
     raise RuntimeError("gave up after 5 attempts")

@@ -5,7 +5,8 @@ from interfaces import Cursor, Lock, Work
 
 # printed from here
 # Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
-def update_order(db: Cursor, lock: Lock, order_id: int, work: Work) -> None:
+# Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
+def update_order(db: Cursor, lock: Lock, order_id: int, job_id: str, work: Work) -> None:
     write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND version = %s"
     for _ in range(5):  # a retry releases the lock, takes it again and reads again
         with lock:
@@ -15,10 +16,14 @@ def update_order(db: Cursor, lock: Lock, order_id: int, work: Work) -> None:
                 row = db.fetchone()
                 if row is None:
                     raise LookupError("no such order")
+                db.execute("SELECT 1 FROM jobs WHERE id = %s", [job_id])
+                if db.fetchone() is not None:
+                    return  # an earlier attempt has committed
                 state, version = row
                 db.execute(write, [work(state), order_id, version])
                 if db.rowcount == 1:  # 0 if somebody else has written
-                    db.execute("COMMIT")  # do not retry if this fails: it may have committed
+                    db.execute("INSERT INTO jobs (id) VALUES (%s)", [job_id])
+                    db.execute("COMMIT")
                     return
             finally:
                 db.execute("ROLLBACK")  # does nothing after COMMIT

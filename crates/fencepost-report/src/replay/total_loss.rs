@@ -26,7 +26,7 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
     let loss = match run.roster.use_case? {
         UseCase::FlashSale => missing("item")
             .map(|(all, lost)| format!("the shop sold {all}, {lost} more than it took from the stock")),
-        UseCase::Transfer => money(run.history),
+        UseCase::Transfer | UseCase::TransferWithId => money(run.history),
         UseCase::Document => overwritten("edit"),
         UseCase::PackageManager => overwritten("upgrade step"),
         UseCase::Leader => overwritten("decision"),
@@ -35,7 +35,7 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
         UseCase::Create => repeated("record", "inserted"),
         UseCase::ResumableSteps => repeated("step", "did"),
         UseCase::ReadBeforeLock => overwritten("update"),
-        UseCase::Repeatable | UseCase::ClaimFirst => None,
+        UseCase::Repeatable | UseCase::ClaimFirst | UseCase::Call | UseCase::ClaimCallRecord => None,
         UseCase::CacheRefill => repeated("cache value", "computed"),
         UseCase::Pool | UseCase::Recursive | UseCase::Downgrade | UseCase::Upgrade => None,
     };

@@ -20,6 +20,9 @@ pub(super) fn sentence(property: &str, evidence: &Evidence, roster: &Roster) -> 
             let (lock, reader, writer) = (roster.lock(*lock), roster.owner(*reader), roster.owner(*writer));
             format!("{writer} changed the data under `{lock}` between two reads of {reader}")
         }
+        Evidence::HalfDone { owner, at, .. } if roster.use_case.is_some_and(UseCase::has_cancellations) => {
+            format!("{} charged it at {}", roster.owner(*owner), at.in_seconds())
+        }
         Evidence::HalfDone { owner, at, .. } => format!(
             "{} booked one side of a transfer at {}, and never the other",
             roster.owner(*owner),
@@ -43,7 +46,7 @@ fn done_twice(use_case: UseCase, lock: &str, version: u64) -> Option<String> {
         UseCase::Document => format!("saved their own changes to revision {version}"),
         UseCase::Scheduler | UseCase::Tick => format!("ran job {version}"),
         UseCase::Create => format!("inserted record {version}"),
-        UseCase::ResumableSteps => format!("did step {version}"),
+        UseCase::ResumableSteps | UseCase::TransferWithId => format!("did step {version}"),
         UseCase::PackageManager => format!("replaced version {version} of the list of packages"),
         UseCase::CacheRefill => "computed the same cache entry".to_owned(),
         UseCase::Leader => format!("made decision {version}"),

@@ -206,7 +206,9 @@ impl ObservedEnv for SimEnv {
 pub const fn label_of(operation: ResourceOperation) -> MessageLabel {
     match operation {
         ResourceOperation::Read => MessageLabel { ask: "read", answer: "read-reply" },
-        ResourceOperation::Write { .. } => MessageLabel { ask: "write", answer: "write-reply" },
+        ResourceOperation::Write { .. } | ResourceOperation::Cancel { .. } => {
+            MessageLabel { ask: "write", answer: "write-reply" }
+        }
         ResourceOperation::Commit => MessageLabel { ask: "commit", answer: "commit-reply" },
         ResourceOperation::RollBack => MessageLabel { ask: "rollback", answer: "rollback-reply" },
         ResourceOperation::Charge { .. } => MessageLabel { ask: "charge", answer: "charge-reply" },

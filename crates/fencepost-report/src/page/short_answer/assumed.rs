@@ -3,6 +3,8 @@
 use crate::formatting::{as_set, decimal, distinct, either, list};
 use fencepost_explore::grid::GridTable;
 use fencepost_job::{JobAnswer, JobKind, JobScenario, LARGEST_DRIFT};
+use fencepost_model::UseCase;
+use fencepost_model::property_name::NO_LOST_UPDATE;
 
 /// The names are those of shipped scenarios, each of which has the cure beside the mistake.
 pub(super) const MISTAKES: &str = "No lock survives reading before the lock or from an old snapshot (`read-before-lock`), \
@@ -10,8 +12,14 @@ pub(super) const MISTAKES: &str = "No lock survives reading before the lock or f
     holder that never releases (`leaked-lock`). `fencepost run NAME` shows each with its cure. `fencepost try` tests \
     your real code.";
 
-pub(super) fn question(kind: JobKind) -> String {
-    format!("Which faults can {}?", kind.facts().harm)
+/// A workload that only shares the fixes of its kind has its harm in its own words.
+pub(super) fn question(job: &JobAnswer) -> String {
+    let use_case = job.workload.as_deref().and_then(UseCase::of);
+    let own = use_case.filter(|it| job.kind == JobKind::Row || *it == UseCase::Queue);
+    match own.and_then(|it| it.loss(NO_LOST_UPDATE)) {
+        Some(loss) => format!("After which faults did it happen that {}?", loss.sentence),
+        None => format!("Which faults can {}?", job.kind.facts().harm),
+    }
 }
 
 /// The kind of job, and the others if the user has named none.
@@ -25,8 +33,10 @@ pub(super) fn job(job: &JobAnswer) -> String {
                 either(others.map(|(_, word, _)| word))
             )
         }
-        Some(name) if job.kind == JobKind::Row && !["row", "register"].contains(&&**name) => {
-            format!("The job is the workload `{name}`. Only lost updates count as harm.")
+        Some(name) if job.kind == JobKind::Row && JobKind::of_workload(name).is_none() => {
+            format!(
+                "The job is the workload `{name}`. The table counts its lost updates, and no printed code has its steps."
+            )
         }
         _ => sentence,
     }

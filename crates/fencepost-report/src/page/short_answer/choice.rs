@@ -1,6 +1,7 @@
 //! Words the recommendation.
 
 use super::Verdict;
+use super::fixes::alternative;
 use crate::formatting::{as_set, counted, list};
 use crate::grid::safety::gap;
 use crate::job_remarks::untested_workload;
@@ -13,7 +14,7 @@ impl Verdict {
     pub fn of(table: &GridTable, job: &JobAnswer) -> Verdict {
         let verdict = match (job.choice, job.picks.as_ref().filter(|_| job.compares_locks)) {
             (Some(_), Some(picks)) => Verdict::of_picks(table, job, picks),
-            (Some(Choice::Take(index)), _) => Verdict::taking(job, &job.rows[index], &table.locks[index]),
+            (Some(Choice::Take(index)), _) => Verdict::taking(job, index, &table.locks[index]),
             _ => Verdict::none(why_none(table, job)),
         };
         match &job.mistake {
@@ -31,13 +32,16 @@ impl Verdict {
         Verdict { headline: "No recommendation".to_owned(), reason, recommended: None }
     }
 
-    fn taking(job: &JobAnswer, row: &RowAnswer, lock: &GridLock) -> Verdict {
+    fn taking(job: &JobAnswer, index: usize, lock: &GridLock) -> Verdict {
+        let row = &job.rows[index];
         let mut headline = format!("{} {}", if job.are_named { "Keep" } else { "Take" }, row.lock_name());
         if row.has_endless_outage() {
             headline += " only if a dead holder may block it for ever";
         }
-        headline += &match &row.fixes[..] {
-            [] if row.has_endless_outage() => String::new(),
+        let (conditional, certain): (Vec<Fix>, Vec<Fix>) =
+            row.fixes.iter().partition(|fix| fix.condition().is_some());
+        headline += &match &certain[..] {
+            [] if row.has_endless_outage() || !conditional.is_empty() => String::new(),
             [] => " as it is".to_owned(),
             [first @ .., last] => {
                 String::from_iter(first.iter().map(|fix| format!(", {}", fix.meaning())))
@@ -45,6 +49,9 @@ impl Verdict {
                     + last.meaning()
             }
         };
+        let advice = |fix: &Fix| Some(format!(". If {}, {}", fix.condition()?, fix.meaning()));
+        headline.extend(conditional.iter().filter_map(advice));
+        headline.extend(alternative(job, index).map(|(_, fix)| format!(". Otherwise, {}", fix.meaning())));
         let runs = counted(row.mixed.as_ref().map_or(0, |it| it.runs), "run");
         let scale = scale(row, lock).unwrap_or_default();
         let mut sentences = Vec::new();
@@ -56,6 +63,7 @@ impl Verdict {
             false => "A second holder only repeats the work, so the job needs no check and no fence.".to_owned(),
         });
         sentences.extend(super::operations::all_clear(row));
+        sentences.extend(way_out(job, index));
         sentences.extend(tie(job, row));
         Verdict { headline, reason: sentences.join(" "), recommended: Some(row.name.clone()) }
     }
@@ -85,6 +93,20 @@ impl Verdict {
         let reason = format!("{found}, and in none without it. After that: {headline}. {reason}");
         Verdict { headline: cure.to_owned(), reason, recommended }
     }
+}
+
+/// The next step for a user who cannot meet the condition of the recommended row; `None` if the answer has an alternative.
+fn way_out(job: &JobAnswer, index: usize) -> Option<String> {
+    if alternative(job, index).is_some() {
+        return None;
+    }
+    job.rows[index].fixes.iter().find_map(|fix| match fix {
+        Fix::InTransaction => Some("For data in another store, add `--set data=elsewhere`.".to_owned()),
+        Fix::TickKey => {
+            Some("For work that calls a service, such as a mail server, use `--workload call`.".to_owned())
+        }
+        _ => None,
+    })
 }
 
 /// Names the other locks that are as good as the recommended one.

@@ -1,43 +1,84 @@
-//! Says what each fix assumes and costs, and gives the code of the recommended one.
+//! Says what each fix assumes and costs, and gives the code of the recommended one and of its alternative.
 
 use super::choice::against_safe_row;
 use super::limits::result;
-use crate::formatting::{distinct, either};
+use crate::formatting::{as_set, distinct, either};
 use crate::recipe::{DataStore, RecipeFor, token_source};
 use fencepost_explore::grid::{GridLock, GridTable};
-use fencepost_job::{Fix, JobAnswer, JobKind, RowAnswer};
+use fencepost_job::{Choice, Fix, JobAnswer, JobKind, RowAnswer};
+use fencepost_model::Span;
 
 pub(super) const HEADING: &str = "What does each fix assume, and what does it cost?";
 
 pub(super) struct Code {
+    pub heading: String,
     /// At least one.
-    pub recipes: Vec<(DataStore, &'static str)>,
+    pub recipes: Vec<(DataStore, String)>,
     pub note: Option<&'static str>,
 }
 
 impl Code {
-    pub const HEADING: &'static str = "The code to write";
-
-    /// `None` if the row has no fix that needs code.
-    pub fn of(kind: JobKind, row: &RowAnswer, lock: &GridLock) -> Option<Code> {
-        let (fix, lock) = (row.guarded_by?, &lock.head.lock);
-        let recipes = RecipeFor { fix, lock, inserts: kind == JobKind::Create }.in_all_stores();
-        (!recipes.is_empty()).then(|| Code { recipes, note: (fix == Fix::Fence).then(|| token_source(lock)) })
+    /// The code of the recommended row, and then that of its alternative. A fix that needs no code has none.
+    pub fn of_choice(table: &GridTable, job: &JobAnswer, best: usize) -> Vec<Code> {
+        let Some(first) = Code::of(table, job, best, "The code to write".to_owned()) else {
+            return Vec::new();
+        };
+        let second = alternative(job, best).and_then(|(index, fix)| {
+            Code::of(table, job, index, format!("Otherwise, the code of the fix \"{}\"", fix.word()))
+        });
+        [first].into_iter().chain(second).collect()
     }
+
+    fn of(table: &GridTable, job: &JobAnswer, index: usize, heading: String) -> Option<Code> {
+        if job.kind == JobKind::Row
+            && job.workload.as_ref().is_some_and(|it| JobKind::of_workload(it).is_none())
+        {
+            return None;
+        }
+        let (fix, lock) = (job.rows[index].guarded_by?, &table.locks[index].head.lock);
+        let recipes = RecipeFor { fix, lock, kind: job.kind }.in_all_stores();
+        let note = (fix == Fix::Fence).then(|| token_source(lock));
+        (!recipes.is_empty()).then_some(Code { heading, recipes, note })
+    }
+}
+
+/// The row and the fix for a user who cannot meet the condition of the recommended one; `None` if no such row is fit.
+pub(super) fn alternative(job: &JobAnswer, best: usize) -> Option<(usize, Fix)> {
+    let best = &job.rows[best];
+    best.fixes.iter().find_map(|fix| fix.condition())?;
+    let is_fit = |row: &RowAnswer| row.lock_name() == best.lock_name() && row.objection.is_none();
+    let fit = job.rows.iter().enumerate().filter(|(_, row)| is_fit(row));
+    fit.filter_map(|(index, row)| Some((index, row.guarded_by?))).find(|(_, fix)| fix.condition().is_none())
 }
 
 /// One line for each row that is safe in the table.
 pub(super) fn rows(table: &GridTable, job: &JobAnswer) -> Vec<(String, String)> {
     let has_one_lock = job.named().count() == 1;
+    let second = match job.choice {
+        Some(Choice::Take(best)) => alternative(job, best).map(|(_, fix)| fix),
+        _ => None,
+    };
     let line = |(row, lock): (&RowAnswer, &GridLock)| {
         let fix = row.fixes.last().copied().or(row.guarded_by)?;
         let text = match &row.objection {
+            _ if fix == Fix::HoldAtLeast => least_hold(lock)?,
             Some(objection) => format!("not recommended: {}", against_safe_row(objection)?),
+            None if second == Some(fix) => {
+                format!("{}. `fencepost explain {}` has its code", terms(row, lock), fix.term())
+            }
             None => terms(row, lock),
         };
         Some((if has_one_lock { fix.word() } else { &row.name }.to_owned(), text))
     };
     job.rows.iter().zip(&table.locks).filter_map(line).collect()
+}
+
+fn least_hold(lock: &GridLock) -> Option<String> {
+    let half = Span(lock.head.job?.lease?.0 / 2);
+    Some(format!(
+        "Was run with {}, half of the lease. It has to be shorter than the schedule's period",
+        as_set(half)
+    ))
 }
 
 /// The assumptions and the price of a row, and the way to state it in a job file.
@@ -62,7 +103,9 @@ const fn assumption(fix: Fix, servers: u64) -> &'static str {
         Fix::UniqueIndex => "Needs a key that names the record, so it cannot allow several",
         Fix::OneTransaction => "Needs all writes in one database. A paused holder blocks the rows",
         Fix::ResumableSteps => "Also fits several stores. A job stays half done until the next holder comes",
-        Fix::IdempotencyKey => "Needs a service that accepts such a key",
+        Fix::IdempotencyKey => {
+            "Needs a service that keeps a key for longer than the outage and the wait for the next attempt"
+        }
         Fix::ClaimFirst => "For a service that takes no key; it never calls twice",
         Fix::TickKey => "Needs the work's writes in the key's database",
         Fix::Expiry | Fix::CommitFirst | Fix::HoldAtLeast | Fix::StopWhenTold | Fix::SyncStandby => "",

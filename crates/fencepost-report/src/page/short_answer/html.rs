@@ -30,7 +30,7 @@ impl ShortAnswer<'_> {
             }
             (self.html_table())
             p.note { @for key in &self.keys { (sentence(key)) br; } }
-            @if let Some(code) = &self.code { (code.html()) }
+            @for code in &self.code { (code.html()) }
             @for part in &self.parts {
                 h3 { (part.heading) }
                 dl.words { @for (label, text) in &part.rows { dt { (label) } dd { (sentence(&with_units_joined(text, "\u{a0}"))) } } }
@@ -110,7 +110,7 @@ impl Comparison<'_> {
 impl Code {
     fn html(&self) -> Markup {
         html! {
-            h3 { (Code::HEADING) }
+            h3 { (self.heading) }
             @for (index, (store, code)) in self.recipes.iter().enumerate() {
                 details open[index == 0] {
                     summary { "For " (store.word()) }

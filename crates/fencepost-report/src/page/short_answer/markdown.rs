@@ -37,10 +37,12 @@ impl ShortAnswer<'_> {
     }
 
     pub(super) fn markdown_code(&self, level: &str) -> Vec<String> {
-        let Some(Code { recipes, note }) = &self.code else { return Vec::new() };
-        let (store, code) = recipes[0];
-        let heading = format!("{level} {}, for {}", Code::HEADING, store.word());
-        [heading, format!("```python\n{code}```")].into_iter().chain(note.map(text)).collect()
+        let blocks = |Code { heading, recipes, note }: &Code| {
+            let (store, code) = &recipes[0];
+            let heading = format!("{level} {heading}, for {}", store.word());
+            [heading, format!("```python\n{code}```")].into_iter().chain(note.map(text))
+        };
+        self.code.iter().flat_map(blocks).collect()
     }
 
     fn markdown_table(&self) -> String {

@@ -50,7 +50,8 @@ pub(super) struct ShortAnswer<'a> {
     /// Sentences that stand below the table.
     keys: Vec<String>,
     parts: Vec<Part>,
-    code: Option<Code>,
+    /// The code of the recommended fix, and then that of its alternative.
+    code: Vec<Code>,
     /// The question that `grid` answers.
     question: String,
     /// `None` unless the answer compares locks. It then stands before `grid`.
@@ -102,7 +103,7 @@ impl<'a> ShortAnswer<'a> {
         }
         let parts = vec![Part::of(LIMITS, grid.causes()), Part::of(OTHER_HARMS, other_harms(&grid))];
         let (keys, remarks, measured) = (keys(&grid), Vec::new(), Vec::new());
-        let question = job.map_or(QUESTION.to_owned(), |job| assumed::question(job.kind));
+        let question = job.map_or(QUESTION.to_owned(), assumed::question);
         let mut answer = ShortAnswer {
             table,
             grid,
@@ -111,7 +112,7 @@ impl<'a> ShortAnswer<'a> {
             measured,
             keys,
             parts,
-            code: None,
+            code: Vec::new(),
             question,
             locks: None,
             job,
@@ -200,7 +201,7 @@ impl<'a> ShortAnswer<'a> {
         }
         if let Some(Choice::Take(best)) = job.choice {
             self.parts.push(Part::of(operations::OF_THE_BEST, operations::rows(&job.rows[best], job.kind)));
-            self.code = Code::of(job.kind, &job.rows[best], &self.table.locks[best]);
+            self.code = Code::of_choice(self.table, job, best);
         }
         self.parts.push(Part::of(WARNINGS, assumed::warnings(job)));
     }

@@ -2,6 +2,7 @@
 
 use super::Verdict;
 use super::choice::{endless_outage, why_none};
+use super::fixes::alternative;
 use crate::formatting::{distinct, either, list};
 use fencepost_explore::grid::GridTable;
 use fencepost_job::{Choice, Fix, JobAnswer, JobKind, Pick, Picks, RowAnswer, Rule, is_for_production};
@@ -25,6 +26,7 @@ impl Verdict {
                 "Correct data: {}.",
                 reasons(job, &picks.correct_data, "protected the data in every run")
             ));
+            sentences.extend(situation(job, &data));
         } else if job.kind.has_data() || work.is_empty() {
             sentences.push(why_none(table, job));
         }
@@ -45,6 +47,19 @@ impl Verdict {
             },
         }
     }
+}
+
+/// The condition of the recommended fix, and the fix for a user who cannot meet it.
+fn situation(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
+    let Some(Choice::Take(index)) = job.choice else { return None };
+    let row = &job.rows[index];
+    let condition = row.fixes.iter().find_map(|fix| fix.condition())?;
+    let first = match picked.len() {
+        1 => format!("That holds if {condition}."),
+        _ => format!("For {}, that holds if {condition}.", row.lock_name()),
+    };
+    let Some((_, second)) = alternative(job, index) else { return Some(first) };
+    Some(format!("{first} Otherwise, {}: see `fencepost explain {}`.", second.meaning(), second.term()))
 }
 
 /// For example `quorum or raft with fencing`. The locks of a large tie are only counted; the reason names them.

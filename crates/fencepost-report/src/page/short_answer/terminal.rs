@@ -107,16 +107,15 @@ fn comparison(Comparison { table, differences, shared }: &Comparison<'_>, width:
 fn details(answer: &ShortAnswer<'_>, has_details: bool) -> String {
     let is_brief = answer.locks.is_some() && !has_details;
     let mut text = String::new();
-    if let Some(Code { recipes, note }) = answer.code.as_ref().filter(|_| !is_brief) {
-        let (_, code) = recipes[0];
-        let more = if recipes.iter().any(|(_, other)| *other != code) {
+    if let Some(Code { heading, recipes, note }) = answer.code.first().filter(|_| !is_brief) {
+        let (_, code) = &recipes[0];
+        let more = if recipes.iter().any(|(_, other)| other != code) {
             " (the report has other stores)"
         } else {
             ""
         };
-        let stores =
-            either(recipes.iter().filter(|(_, other)| *other == code).map(|(store, _)| store.word()));
-        text += &format!("\n{}{more}\n", paint(HEAD, format!("{}, for {stores}", Code::HEADING)));
+        let stores = either(recipes.iter().filter(|(_, other)| other == code).map(|(store, _)| store.word()));
+        text += &format!("\n{}{more}\n", paint(HEAD, format!("{heading}, for {stores}")));
         text.extend(code.lines().map(|it| format!("  {it}\n")));
         text.extend(note.map(line));
     }

@@ -1,6 +1,7 @@
 //! `fencepost explain`: shows a help page for any term that users encounter.
 
 mod concepts;
+mod fixes;
 mod page;
 mod presets;
 #[cfg(feature = "full")]
@@ -48,9 +49,7 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("ci", "regression"),
     ("fenced", "token"),
     ("fence", "token"),
-    ("version-check", "if-version"),
     ("versioned", "if-version"),
-    ("in-transaction", "same-transaction"),
     ("granted-twice", "exclusive-grant"),
     ("restored-backup", "restore"),
     ("advisory", "postgres-advisory"),
@@ -61,7 +60,6 @@ const SYNONYMS: &[(&str, &str)] = &[
     ("promise", "claim"),
     ("fencing", "token"),
     ("fencing-token", "token"),
-    ("idempotency-key", "once-per-key"),
     ("injection-point", "place"),
     ("places", "place"),
     ("instance", "copy"),
@@ -265,11 +263,25 @@ mod tests {
     fn a_check_at_the_resource_is_shown_in_sql() {
         for (gate, word, _) in fencepost_model::Gate::ALL {
             let text = explain_term(pages(), word).unwrap_or_default();
-            let is_shown = text.contains("UPDATE orders SET") || text.contains("INSERT INTO ticks");
+            let is_shown = text.contains("UPDATE orders SET") || text.contains("CREATE UNIQUE INDEX");
             assert_eq!(is_shown, *word != "none" && !gate.is_flawed(), "{text}");
             // Code is indented, and is as wide as in the answer of `compare`.
             let width = |line: &str| if line.starts_with("    ") { 100 } else { TEXT };
             assert!(text.lines().all(|line| line.chars().count() <= width(line)), "{text}");
+        }
+    }
+
+    #[test]
+    fn each_fix_shows_its_own_code_with_its_conditions() {
+        for (term, parts) in [
+            ("idempotency key", ["idempotency_key=", "has to keep a key"]),
+            ("claim-first", ["\"claimed\"", "no open transaction"]),
+            ("resumable-steps", ["INSERT INTO steps", "the same `job_id`"]),
+            ("version-check", ["def update_order(", "def lead("]),
+        ] {
+            let text = explain_term(pages(), term).unwrap_or_default();
+            assert!(parts.iter().all(|part| text.contains(part)) && !text.contains("run_tick"), "{text}");
+            assert!(text.lines().all(|line| line.chars().count() <= 100), "{text}");
         }
     }
 

@@ -12,6 +12,7 @@ pub(super) enum Category {
     Report,
     Property,
     Assumption,
+    Fix,
     Gate,
     Commit,
     RunEvent,
@@ -48,6 +49,7 @@ impl Category {
         (Category::Report, "term in reports", "Terms in reports"),
         (Category::Property, "property", "Properties"),
         (Category::Assumption, "assumption", "Assumptions"),
+        (Category::Fix, "fix", "Fixes"),
         (Category::Gate, "gate", "Gates"),
         (Category::Commit, "time of a commit", "Commits"),
         (Category::RunEvent, "event of a run", "Events of a run"),
@@ -94,7 +96,7 @@ pub(super) struct Page {
     rows: Vec<(String, String)>,
     /// Further rows, in groups with a heading.
     sections: Vec<(&'static str, Vec<(&'static str, String)>)>,
-    code: Vec<&'static str>,
+    code: String,
 }
 
 impl Page {
@@ -106,7 +108,7 @@ impl Page {
             paragraphs,
             rows: Vec::new(),
             sections: Vec::new(),
-            code: Vec::new(),
+            code: String::new(),
         }
     }
 
@@ -146,8 +148,8 @@ impl Page {
 
     /// Adds lines of code, which are not wrapped.
     #[must_use]
-    pub fn code(self, code: &[&'static str]) -> Page {
-        Page { code: code.to_vec(), ..self }
+    pub fn code(self, code: String) -> Page {
+        Page { code, ..self }
     }
 
     pub fn render(&self) -> String {
@@ -165,7 +167,7 @@ impl Page {
         if !self.code.is_empty() {
             text.push('\n');
         }
-        for line in &self.code {
+        for line in self.code.lines() {
             text += format!("    {line}").trim_end();
             text.push('\n');
         }

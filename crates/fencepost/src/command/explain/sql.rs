@@ -1,22 +1,21 @@
 //! Example SQL for the checks at a resource. Each checks and writes in one atomic statement.
 
-use fencepost_job::Fix;
+use super::fixes;
+use fencepost_job::{Fix, JobKind};
 use fencepost_model::Gate;
-use fencepost_report::recipe::{DataStore, RecipeFor};
 
 /// The statements for a check, with comments on their results. Empty if there is no check, or a
 /// flawed one that nobody should copy.
-pub(super) fn of(gate: Gate) -> Vec<&'static str> {
-    let fix = if gate == Gate::OncePerKey { Some(Fix::TickKey) } else { Fix::of_gate(gate) };
-    let recipe = fix.map(|fix| RecipeFor { fix, lock: "postgres-advisory", inserts: false });
-    let of_cure = recipe.and_then(|it| it.in_store(DataStore::Postgres));
+pub(super) fn of(gate: Gate) -> String {
+    let fix = if gate == Gate::OncePerKey { Some(Fix::UniqueIndex) } else { Fix::of_gate(gate) };
+    let of_cure = fix.and_then(|fix| fixes::code(fix, JobKind::Row));
     let others = match gate {
         Gate::Token => TOKEN,
         Gate::TokenSeq => TOKEN_SEQ,
         Gate::TokenStrict => TOKEN_STRICT,
         _ => &[],
     };
-    of_cure.into_iter().flat_map(str::lines).chain(others.iter().copied()).collect()
+    of_cure.unwrap_or_default() + &others.join("\n")
 }
 
 const TOKEN: &[&str] = &[

@@ -1,7 +1,7 @@
 //! Builds the help pages for all terms from their definitions in the code.
 
 use super::page::{Category, Page};
-use super::{concepts, presets, sql, systems, terms};
+use super::{concepts, fixes, presets, sql, systems, terms};
 use fencepost_explore::margin::Axis;
 use fencepost_model::{
     Assumption, Commit, FaultFacts, FaultKind, FaultScope, Gate, Hazard, PointKind, TriggerEvent,
@@ -23,6 +23,7 @@ pub(super) fn pages(catalogue: &Catalogue, index: &ScenarioIndex) -> Vec<Page> {
     pages.extend(properties(&vocabulary));
     pages.extend(assumptions(&vocabulary));
     pages.extend(faults(&vocabulary));
+    pages.extend(fixes::pages());
     pages.extend(gates(&vocabulary));
     pages.extend(commits());
     pages.extend(run_events());
@@ -108,7 +109,7 @@ fn gates(vocabulary: &Vocabulary) -> Vec<Page> {
             .row("example", format!("gate = \"{name}\""))
             .row("needs", needs)
             .row("flawed", if gate.is_flawed() { "on purpose, to see that the mistake is found" } else { "" })
-            .code(&sql::of(*gate))
+            .code(sql::of(*gate))
     };
     Gate::ALL.iter().map(page).collect()
 }
