@@ -113,7 +113,6 @@ fn the_picture_of_the_readme_is_current() {
     }
 }
 
-/// `own_locks.rs` builds the lock project of its last step.
 #[test]
 #[ignore = "needs shell, git"]
 fn the_guide_works_from_top_to_bottom() {
@@ -122,20 +121,27 @@ fn the_guide_works_from_top_to_bottom() {
     let blocks = |language: &str| {
         guide.split(language).skip(1).map(|rest| rest.split("```").next().unwrap()).collect::<Vec<_>>()
     };
-    project.write("scenarios/mine/slow-gc.toml", blocks("```toml\n")[0]);
-    let commands =
-        blocks("```sh\n").into_iter().filter(|block| !block.contains("new lock")).flat_map(str::lines);
-    for command in commands.map(|line| line.split('#').next().unwrap().strip_prefix("fencepost ").unwrap()) {
+    let (designs, design) = ("scenarios/team/designs.toml", blocks("```toml\n")[0]);
+    for line in blocks("```sh\n").into_iter().flat_map(str::lines) {
+        let Some(command) = line.split('#').next().unwrap().strip_prefix("fencepost ") else {
+            assert!(line.starts_with("# remove the line `gate"), "{line}");
+            project.write(designs, design.replace("gate =", "# gate ="));
+            continue;
+        };
         // Other tests run these commands at their full size.
         let command = command
             .replace("four-locks --grid", "four-locks --grid --scenario pause")
-            .replace("redis redlock quorum raft", "redis");
+            .replace("team --grid", "team --grid --scenario gc-pause");
         let effort = if command.starts_with("verify") { " --effort 0.1" } else { "" };
-        project.run(&(command + effort)).expect(0, &[]);
+        project.run(&format!("{command}{effort}")).expect(i32::from(command.contains("--against")), &[]);
+        if command.starts_with("new workflow") {
+            project.write(designs, design);
+            project.write("scenarios/team/slow-gc.toml", blocks("```toml\n")[1]);
+        }
     }
+    project.run("shrink gc-pause/orders@data").expect(0, &[]);
     project.run("run regressions").expect(1, &["no-lost-update"]);
-    let file = "scenarios/mine/slow-gc.toml";
-    project.write(file, project.read(file).replace("[variant.plain]", "[variant.plain]\ngate = 'token'"));
+    project.write(designs, design);
     project.run("run regressions").expect(0, &[]);
 }
 

@@ -70,7 +70,7 @@ impl Figure {
 
     pub fn to_toml(self, floor: u64) -> toml_edit::Value {
         match self {
-            Figure::JobsPerSecond if floor % ONE == 0 => ((floor / ONE) as i64).into(),
+            Figure::JobsPerSecond if floor.is_multiple_of(ONE) => ((floor / ONE) as i64).into(),
             Figure::JobsPerSecond => number(floor).into(),
             _ => self.written(floor).into(),
         }

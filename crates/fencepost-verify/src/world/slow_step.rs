@@ -55,7 +55,7 @@ pub(crate) fn with_slow_step(subject: &Subject, plan: &Plan, run: &RunResult, di
     }?;
 
     // A step that is slow by over a lease is overtaken by rivals. A less slow one moves a deadline, or is overtaken by a retry.
-    let is_overtaken = !uses_whole_lease && !(is_in_acquire && dice.one_in(2));
+    let is_overtaken = !(uses_whole_lease || is_in_acquire && dice.one_in(2));
     let by = if is_overtaken {
         dice.percent_of(lease, 105, 250)
     } else {

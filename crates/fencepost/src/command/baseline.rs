@@ -4,6 +4,8 @@ use fencepost_report::stored::missing_runs;
 use fencepost_sweep::Refused;
 use fencepost_sweep::store::{Head, StoredRow, StoredSweep, find};
 
+/// The first format of stored runs that has a margin for each harm.
+const MARGINS_BY_HARM: u32 = 6;
 const WITH_THIS_RELEASE: &str = "run the baseline again with this release";
 
 pub(super) struct Baseline {
@@ -40,11 +42,10 @@ impl Baseline {
                 "join its parts with `fencepost merge`",
             );
         }
-        let mut searches = self.rows.iter().flat_map(|row| &row.search);
-        if head.asked.grid && !own.asked.grid && searches.clone().next().is_none() {
+        if head.asked.grid && !own.asked.grid && self.rows.iter().all(|row| row.search.is_none()) {
             return refusal("has no margins to compare with", "run the baseline again with `--grid`");
         }
-        if head.asked.grid && searches.any(|it| it.margin.is_some() && it.margins.is_empty()) {
+        if head.asked.grid && own.format < MARGINS_BY_HARM {
             return refusal(
                 "has the margins of an older search, which cannot be compared",
                 WITH_THIS_RELEASE,
