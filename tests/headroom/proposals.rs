@@ -32,7 +32,7 @@ fn kept_millis(searched: &Searched) -> u64 {
 #[test]
 #[ignore = "needs the gate"]
 fn a_leader_that_gives_up_is_safe_and_loses_its_lock() {
-    let file = "lock = { preset = 'client-go'OPTIONS }\nsettings.members = 1\nheadroom = '0s'\n\
+    let file = "lock = { preset = 'client-go', NewFromKubeconfig = trueOPTIONS }\nsettings.members = 1\nheadroom = '0s'\n\
                 floor.keeps-lock = '15s'\n[environment]\npause.max = '500ms'\nunreachable.max = '15s'";
     let short = sampled(&file.replace("OPTIONS", ""));
     assert_eq!((short.is_safe(), short.row(Hazard::Unreachable).headroom), (Some(true), Headroom::Unlimited));

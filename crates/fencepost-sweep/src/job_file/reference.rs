@@ -28,6 +28,7 @@ pub(super) struct Reference {
     untagged,
     expecting = "an entry of `overrides` is a path, or a table with `from` and `key` or `pattern`"
 )]
+#[cfg_attr(not(feature = "full"), expect(dead_code, reason = "this build reads no other file"))]
 enum Listed {
     /// A path, which may have `*` in it, and `!` before it.
     Files(String),
