@@ -52,14 +52,17 @@ impl Orders {
         reply
     }
 
-    /// Takes the statements from a recipe's `# Once:` comment and from its string literals.
+    /// Takes the statements about `orders` from a recipe's `# Once:` comments and from its string literals. Those about
+    /// `jobs` only recognise a repeated job, and here each holder has a new one.
     fn follow(&mut self, code: &str) {
         let once = code.lines().filter_map(|line| line.strip_prefix("# Once: "));
+        let once = once.filter(|sql| sql.contains(" orders "));
         let table = ["DROP TABLE IF EXISTS orders", "CREATE TABLE orders (id int PRIMARY KEY, state bigint)"];
         for sql in table.into_iter().chain(once) {
             self.execute(sql);
         }
         let statements = code.split('"').filter(|it| it.starts_with("SELECT ") || it.starts_with("UPDATE "));
+        let statements = statements.filter(|sql| sql.contains(" orders "));
         let (after, before): (Vec<_>, Vec<_>) =
             statements.map(str::to_owned).partition(|it| it.contains("SET state"));
         assert_eq!(after.len(), 1, "{code}");

@@ -17,7 +17,7 @@ fn span(time: Duration) -> Span {
 }
 
 enum Majority {
-    Tokio(Client),
+    Tokio(Box<Client>),
     Handlers(SimEnv, Vec<ProcessId>),
 }
 
@@ -131,7 +131,7 @@ fn main() {
         let on_tokio = fencepost_io::service(
             3,
             |cluster, index, _| protocol::serve(cluster.servers[index]),
-            move |cluster| Majority::Tokio(Client::new(cluster.servers.try_into().unwrap(), case)),
+            move |cluster| Majority::Tokio(Box::new(Client::new(cluster.servers.try_into().unwrap(), case))),
         );
         let catalogue = Catalogue::new().with_workload(Turns(case));
         let catalogue = Box::leak(Box::new(match mode {
