@@ -148,14 +148,13 @@ impl Row {
         let opinions: Vec<PropertyResult> = tally.properties.iter().map(opinion).collect();
         let sights: Vec<_> =
             expect.sometimes.iter().map(|it| (it.clone(), tally.sight(it, complete))).collect();
-        let parts = opinions.iter().map(|it| it.status()).chain(sights.iter().map(|(_, it)| it.status()));
-        let parts = parts.chain(RowStatus::of_unused(&variant.unused));
         let floors = scenario.floors.of(&variant.name);
         let needs_job = scenario.needs_finished_job(&variant.name);
         let is_stalled = tally.properties.iter().any(|it| it.broken > 0 && is_stall(it.property));
         let required = Required { floors: &floors, needs_job, is_complete: complete };
         let shortfalls = tally.figures.shortfalls(&required, tally.runs, is_stalled);
-        let parts = parts.chain(shortfalls.iter().map(|it| it.status));
+        let parts = of_checks(&opinions, &sights, variant).chain(shortfalls.iter().map(|it| it.status));
+        let status = RowStatus::of(parts, tally.crashes, ran_all);
         let mut unused = variant.unused.clone();
         if tally.runs > 0 {
             let is_used =
@@ -174,7 +173,7 @@ impl Row {
             declared: scenario.seeds,
             here: seeds.count(),
             partition: None,
-            status: RowStatus::of(parts, tally.crashes, ran_all),
+            status,
             opinions,
             sights,
             unused,
@@ -182,6 +181,11 @@ impl Row {
             shortfalls,
             tally,
         }
+    }
+
+    /// The status of one replayed run. Floors and finished jobs are about all runs of a variant, so they do not count.
+    pub(crate) fn status_of_replay(&self, variant: &Variant) -> RowStatus {
+        RowStatus::of(of_checks(&self.opinions, &self.sights, variant), self.tally.crashes, true)
     }
 
     pub fn properties(&self) -> impl Iterator<Item = (&PropertyTally, PropertyResult)> {
@@ -202,6 +206,16 @@ impl Row {
     pub fn case(&self, seed: u64) -> CaseId {
         CaseId { scenario: self.scenario.clone(), variant: self.variant.clone(), seed }
     }
+}
+
+/// The status of each property, each condition, and the values that the lock has not used.
+fn of_checks(
+    opinions: &[PropertyResult],
+    sights: &[(String, ConditionResult)],
+    variant: &Variant,
+) -> impl Iterator<Item = RowStatus> {
+    let parts = opinions.iter().map(|it| it.status()).chain(sights.iter().map(|(_, it)| it.status()));
+    parts.chain(RowStatus::of_unused(&variant.unused))
 }
 
 impl Summary {

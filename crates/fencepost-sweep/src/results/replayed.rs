@@ -82,6 +82,7 @@ pub fn status_of(plan: &Plan, scenario: Option<&Scenario>, result: &RunResult) -
     let mut tally = RunCounts::default();
     tally.add(plan, result, 0, false);
     let row = Row::judge(scenario, variant, &scenario.id, Seeds::only(plan.case.seed), tally);
+    let status = row.status_of_replay(variant);
     // An expected violation need not occur in this one seed, so report `Ok` rather than `Deferred`.
-    if scenario.seeds > 1 && row.status == RowStatus::Deferred { RowStatus::Ok } else { row.status }
+    if scenario.seeds > 1 && status == RowStatus::Deferred { RowStatus::Ok } else { status }
 }
