@@ -36,6 +36,7 @@ pub(super) const PRESET: Preset = Preset {
         "`holdLockOnServiceUnavailable`, which gives up mutual exclusion on purpose",
         Preset::MAY_HIDE_HARM,
         "one thread sends the heartbeats of all locks, so a slow one delays the others",
+        "with `safeTimeWithoutHeartbeat`, a program gets a late grant and its loss at once; the model refuses that grant",
     ],
 };
 

@@ -39,6 +39,7 @@ pub(super) const PRESET: Preset = Preset {
         Preset::MAY_HIDE_HARM,
         SHARED_SESSION,
         FOLLOWER,
+        GRANT_AFTER_LOSS,
     ],
 };
 
@@ -62,10 +63,13 @@ pub(super) const ELECTION: Preset = Preset {
         Preset::MAY_HIDE_HARM,
         SHARED_SESSION,
         FOLLOWER,
+        GRANT_AFTER_LOSS,
     ],
     ..PRESET
 };
 
+const GRANT_AFTER_LOSS: &str =
+    "a program that watches `Done` gets a late grant and its loss at once; the model refuses that grant";
 const SHARED_SESSION: &str =
     "a session that is shared or used again can give two holders; the model never shares one";
 const FOLLOWER: &str =

@@ -139,6 +139,10 @@ fn warnings(options: &Settings) -> Vec<String> {
             if options.word(VERSION) == "4" { "every acquire" } else { "an acquire with a split vote" };
         warnings.push(format!("while a server is silent, {waiting} waits for it: set `commandTimeout`"));
     }
+    if options.number("servers").is_multiple_of(2) && options.word(VERSION) != "4" {
+        let tie = "after a tied vote, version 5 waits for ever, and the model does not: use an odd number of servers";
+        warnings.push(tie.to_owned());
+    }
     warnings
 }
 

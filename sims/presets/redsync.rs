@@ -29,7 +29,7 @@ pub(super) const PRESET: Preset = Preset {
         "ContextTimeoutEnabled" = false, FLAG => "see `WithTimeoutFactor`";
         /// of go-redis: how long it waits for an answer, 3 s by default in version 9.14; `0s` for `-1`: no time-out
         "ReadTimeout" = Span::from_secs(5), TIME
-            => "node-timeout = ReadTimeout, on one server command-timeout; 0s: an hour";
+            => "node-timeout = ReadTimeout, extend-timeout = 4 × ReadTimeout; on one server command-timeout; 0s: an hour";
         SERVERS;
         REPLICAS;
         PROMOTION;
@@ -41,12 +41,16 @@ pub(super) const PRESET: Preset = Preset {
     not_modelled: &[
         AFTER_UNKNOWN,
         "`Until()` is a deadline; clients check it only if the file says `obeys-deadline = true`",
-        "`Unlock` and `Extend` have no time-out unless their context has one",
+        "`Unlock`, and on one server `Extend`, have no time-out unless their context has one",
+        "after a failed attempt, the library waits until each server has released; the model does not",
         "`WithFailFast`, `WithShufflePools` and `WithSetNXOnExtend`",
         Preset::MAY_HIDE_HARM,
         DATA_CUT_OFF,
     ],
 };
+
+/// Without a deadline, as in `Extend`, go-redis sends a command this often before it gives up.
+const READ_ATTEMPTS: u64 = 4;
 
 /// The time for which go-redis waits for a server that does not answer.
 fn silent_for(options: &Settings) -> Span {
@@ -109,6 +113,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ]);
         return Ok(deployed(options, settings));
     }
+    let read = time_if_set(options, "ReadTimeout").unwrap_or(NO_TIMEOUT);
     settings.push(("node-timeout", timeout));
+    settings.push(("extend-timeout", as_timeout(read.saturating_mul(READ_ATTEMPTS))));
     Ok(on_independent_servers(options, settings))
 }

@@ -89,6 +89,7 @@ fn a_library_without_a_time_out_uses_a_late_grant() {
     assert!(has_two_holders(consul, "58s"));
     assert!(!has_two_holders(consul, "10s"));
     assert!(!has_two_holders(&format!("{consul}, settings.acquire-timeout = '0s'"), "58s"));
+    assert!(has_two_holders("lock = { preset = 'etcd-mutex', WithTTL = '10s' }", "20s"));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Acquire, extend, release and status of the mutex.
 
 use super::commands::{self, Place};
+use super::settings::SessionTiming;
 use super::{EtcdDefect, EtcdSettings, read_write};
 use crate::shared::polling::{TimedAcquire, repeat_attempts};
 use crate::shared::session::{Session, SessionRules};
@@ -10,7 +11,7 @@ use crate::stores::etcd::{
 };
 use crate::stores::log::{LogClient, Members};
 use fencepost_lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Reply, Status};
-use fencepost_model::{Refusal, Token};
+use fencepost_model::{Mono, Refusal, Token};
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::Arc;
@@ -109,8 +110,8 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         };
         let key = commands::key_of(&own, session.id);
         let queue_up = commands::queue_up(&prefix, &key, session.id);
-        let Place { created, is_first } = match self.log.send(Purpose::Acquire, queue_up, ask.answer_by).await
-        {
+        let until = self.end_of_wait_for_answer(ask);
+        let Place { created, is_first } = match self.log.send(Purpose::Acquire, queue_up, until).await {
             Reply::Done(answer) => commands::place(answer).ok_or(Refusal::TimedOut)?,
             Reply::Refused => return Ok(Acquired::Refused(Refusal::Unreachable)),
             Reply::Unknown => return Ok(Acquired::Unknown),
@@ -128,6 +129,14 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         let proof = EtcdProof { session, key, created, is_held: Cell::new(true) };
         let token = (!self.has_readers).then_some(Token(created));
         Ok(Acquired::Granted(Grant::new(proof, lease, token)))
+    }
+
+    /// etcd's Go client waits for as long as its connection lives, so it can get a grant after the end of its session.
+    fn end_of_wait_for_answer(&self, ask: &TimedAcquire) -> Mono {
+        match self.settings.timing {
+            SessionTiming::Exact => ask.answer_by,
+            SessionTiming::GoClient => ask.answer_by.max(self.env.mono() + self.settings.command_timeout),
+        }
     }
 
     /// Waits until every key with this prefix that is older than the revision `created` has been deleted.

@@ -12,8 +12,8 @@ words! {
     pub enum SessionTiming {
         /// keep-alives are sent on time, and the lease counts from the request
         Exact = "exact",
-        /// as in etcd's Go client: keep-alives are checked every 500 ms and lost leases every second, and the
-        /// lease counts from the answer
+        /// as in etcd's Go client: keep-alives are checked every 500 ms and lost leases every second, the
+        /// lease counts from the answer, and an acquire waits for its answer for all of `command-timeout`
         GoClient = "go-client",
     }
 }

@@ -42,9 +42,10 @@ impl<E: Env, P: KeyValue> NodeOutcome<E, P> {
 }
 
 impl<E: Env, P: KeyValue> RedlockLock<E, P> {
-    /// Sends a command to one node and waits for its vote for up to `node_timeout`.
+    /// Sends a command to one node and waits for its vote until the time-out.
     pub(super) async fn vote(&self, node: &P, purpose: Purpose, command: Command) -> Vote {
-        let until = self.env.mono() + self.settings.node_timeout;
+        let of_extension = self.settings.extend_timeout.filter(|_| purpose == Purpose::Extend);
+        let until = self.env.mono() + of_extension.unwrap_or(self.settings.node_timeout);
         Vote::of(node.run(purpose, command, until).await)
     }
 

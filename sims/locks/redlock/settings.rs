@@ -1,7 +1,9 @@
 //! The settings of Redlock.
 
 use super::RedlockDefect;
-use crate::data_sheet::declare::{DRIFT, LEASE, PART_OF_LEASE, SERVERS, TIMEOUT, joined_without, number};
+use crate::data_sheet::declare::{
+    DRIFT, LEASE, PART_OF_LEASE, PAUSE, SERVERS, TIMEOUT, joined_without, number,
+};
 use crate::data_sheet::unused::Unused;
 use crate::redis_failover::ReplicaSettings;
 use crate::shared::background_renewal::{RenewalRetries, renewed};
@@ -47,6 +49,8 @@ settings! {
         ttl: Span = Span::from_secs(10), LEASE;
         /// time-out of one server; short compared with `ttl`, so that a dead server costs little time
         node_timeout: Span = Span::from_millis(50), TIMEOUT;
+        /// time-out of one server in an extension; `0s` for `node-timeout`
+        extend_timeout: Option<Span> = None, PAUSE;
         /// interval at which the lease is renewed in the background; `0s` for never
         renew: Option<Span> = None, PART_OF_LEASE;
         /// with `renew`: whether the owner stops its work when the lease is lost; otherwise it ignores that

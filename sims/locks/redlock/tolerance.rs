@@ -12,7 +12,8 @@ pub(super) fn tolerances(inputs: &ToleranceContext<'_>) -> Vec<Tolerance> {
     // Work of unknown length is taken to fit into the allowed extensions.
     let hold = Some(inputs.context.workload.hold.max()).filter(|hold| *hold < Span::LONGEST);
     let renewals = settings.renew.filter(|_| settings.renews_for(hold.unwrap_or_default())).map(|every| {
-        let plain = Renewals::plain(every, settings.node_timeout, inputs.retransmit);
+        let timeout = settings.extend_timeout.unwrap_or(settings.node_timeout);
+        let plain = Renewals::plain(every, timeout, inputs.retransmit);
         match settings.retries() {
             Some(RenewalRetries { pauses, .. }) => {
                 Renewals { failed: FailedRenewal::Repeat, pauses, retries_refused: true, ..plain }

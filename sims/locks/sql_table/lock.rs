@@ -32,7 +32,7 @@ struct OwnRow {
 pub(super) struct TableProof {
     row: Rc<OwnRow>,
     renewal: Option<OwnedTask<SimTask>>,
-    granted: Mono,
+    sent: Mono,
 }
 
 /// A guard that frees the lock's row in the background if an acquire ends with an unknown outcome.
@@ -130,13 +130,13 @@ impl OwnRow {
         lease.lose();
     }
 
-    fn grant(self: Rc<Self>, version: u64) -> Grant<TableProof> {
+    /// `sent` is the time of the request, from which ShedLock counts `min-hold`.
+    fn grant(self: Rc<Self>, version: u64, sent: Mono) -> Grant<TableProof> {
         let (env, client) = (&self.rows.driver.env, &self.rows.setup.client);
         let (lease, token) = (Lease::until(self.deadline()), client.fencing.then_some(Token(version)));
         let renewal =
             client.renew.map(|every| OwnedTask(env.spawn(self.clone().keep_renewing(every, lease.clone()))));
-        let granted = env.mono();
-        Grant::new(TableProof { row: self, renewal, granted }, lease, token)
+        Grant::new(TableProof { row: self, renewal, sent }, lease, token)
     }
 }
 
@@ -165,7 +165,7 @@ impl Lock for TableLock {
             match reply {
                 Reply::Done(SqlAnswer::Row(taken)) if !is_late => {
                     unknown.0 = None;
-                    return Acquired::Granted(row.grant(taken.version));
+                    return Acquired::Granted(row.grant(taken.version, sent));
                 }
                 Reply::Done(SqlAnswer::Row(_)) | Reply::Unknown => return Acquired::Unknown,
                 Reply::Done(_) | Reply::Refused => unknown.0 = None,
@@ -194,7 +194,7 @@ impl Lock for TableLock {
         proof.renewal.iter().for_each(|task| task.0.cancel());
         let env = &self.0.driver.env;
         if let Some(least) = self.0.setup.client.min_hold {
-            env.sleep_until(proof.granted + least).await;
+            env.sleep_until(proof.sent + least).await;
         }
         let is_blind = self.0.setup.client.has(SqlTableDefect::ReleaseNoOwnerCheck);
         let condition = if is_blind { RowCondition::Always } else { RowCondition::Owner(proof.row.owner) };
