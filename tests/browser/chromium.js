@@ -16,7 +16,7 @@ export async function open(browser, file, options = {}) {
   const [url, problems] = [pathToFileURL(file).href, []];
   page.on('pageerror', (error) => problems.push(error.message));
   page.on('console', (message) => message.type() === 'error' && problems.push(message.text()));
-  page.on('request', (request) => request.url() !== url && problems.push(request.url()));
+  page.on('request', (request) => request.url().split('#')[0] !== url && problems.push(request.url()));
   await page.goto(url);
   return { page, problems };
 }

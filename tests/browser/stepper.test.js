@@ -1,29 +1,10 @@
-// Tests the stepper in Chromium. `tests/reports/browser.rs` writes the pages into the folder `PAGES`, and starts this.
+// Tests the stepper in Chromium.
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
-import { after, test } from 'node:test';
-import { launch, open } from './chromium.js';
+import { PHONE, now, position, testPage } from './pages.js';
 
 const MARKUP = `</script><img src=x onerror="document.title='run'"><!-- ##[error] &amp;`;
-const PHONE = { viewport: { width: 375, height: 740 }, hasTouch: true, colorScheme: 'dark' };
 
-const browser = await launch();
-after(() => browser.close());
-
-/** Defines a test of one page, which must neither fail nor ask for anything. */
-function testPage(name, file, options, body) {
-  test(name, async () => {
-    const { page, problems } = await open(browser, join(process.env.PAGES, file), options);
-    page.setDefaultTimeout(60_000);
-    await body(page);
-    assert.deepEqual(problems, []);
-    await page.close();
-  });
-}
-
-const now = (scope) => scope.getByRole('status').innerText();
-const position = async (scope) => Number(await scope.getByRole('slider').inputValue());
 const machine = (page, name) => page.getByRole('row').filter({ has: page.getByRole('rowheader', { name, exact: true }) });
 const state = (page, name) => machine(page, name).locator('.state').innerText();
 const states = (page) => page.locator('.machine .state').allInnerTexts();

@@ -105,7 +105,7 @@ fn a_local_lock_file_is_named_as_local_and_is_not_preferred_to_a_distributed_loc
 fn each_run_that_explains_a_difference_can_be_replayed() {
     let project = TempProject::new();
     let text =
-        project.run("compare redis coordinator redis-py --work 500ms --out job").expect(0, &["for ever"]);
+        project.run("compare redis coordinator redis-py --work 500ms --out job -v").expect(0, &["for ever"]);
     let words = text.split_whitespace();
     let runs = Vec::from_iter(
         words.filter(|word| word.starts_with("scenarios/") || word.starts_with("lost-server/")),

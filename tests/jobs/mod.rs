@@ -1,12 +1,14 @@
 //! Tests the way from a named lock to its fix, and to its guard in CI.
 
 mod agreement;
+mod brief_search;
 mod comparison;
 mod config;
 mod cures;
 mod drawn_pairs;
 mod guard;
 mod kinds;
+mod live_table;
 mod one_job;
 mod overrides;
 mod sql_data;

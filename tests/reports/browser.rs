@@ -50,9 +50,13 @@ fn a_browser_steps_through_a_split_brain() {
     project
         .run("verify sql-release-no-owner-check/by-name --first --effort 0.1 --html verify.html")
         .expect(1, &[]);
+    project.run("compare redis redlock --lease 2s --html compare.html").expect(0, &[]);
     project.write("markup.html", page_with_markup());
-    let mut node =
-        command_in(format!("{ROOT}/tests/browser"), "node", "--test --test-reporter tap stepper.test.js");
+    let mut node = command_in(
+        format!("{ROOT}/tests/browser"),
+        "node",
+        "--test --test-reporter tap --test-concurrency 1 stepper.test.js answer.test.js",
+    );
     let output = succeed(node.env("PAGES", project.folder.path()));
     assert!(output.contains("# skipped 0") && !output.contains("# pass 0"), "{output}");
 }

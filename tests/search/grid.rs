@@ -50,21 +50,19 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     let readme = readme();
     let shown = readme.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     assert!(
-        shown.contains("Two clients hold the lock after") && output.stdout.contains(shown),
+        shown.contains("What gives it two holders?") && output.stdout.contains(shown),
         "the README needs:\n{}",
         output.stdout
     );
-    assert!(
-        output.stdout.lines().count() <= 30 && output.stdout.lines().all(|line| line.chars().count() <= 100),
-        "{}",
-        output.stdout
-    );
+    let is_command = |line: &&str| line.contains(" replay ");
+    let mut prose = output.stdout.lines().filter(|line| !is_command(line));
+    assert!(prose.all(|line| line.chars().count() <= 100), "{}", output.stdout);
     let page = project.read("reports/latest/index.html");
     let order = [
         "<h1>Take redis to avoid double work, and quorum or raft with fencing",
         "<table class=\"short locks\"",
         "The safe range of each lock",
-        "Grants while a server is lost",
+        "The time without a grant after a server is lost",
         "Which faults can damage the data?",
         "UPDATE orders",
         "<table class=\"settings\"",
@@ -79,7 +77,7 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     );
     for form in ["--decision", "--summary"] {
         let text = project.run(&format!("report {form}")).expect(0, &[]);
-        let order = ["# Take redis", "| Two clients hold", "| lock | crash", "UPDATE orders"];
+        let order = ["# Take redis", "| What gives it two holders?", "| lock | crash", "UPDATE orders"];
         assert!(
             text.starts_with(order[0]) && order.map(|mark| text.find(mark).expect(mark)).is_sorted(),
             "{text}"

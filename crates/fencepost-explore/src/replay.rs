@@ -14,6 +14,8 @@ use std::path::Path;
 use std::thread;
 
 const SEED_HELP: &str = "a case ends in `@` and a number, or a word of the grid such as `data`";
+/// The number of plans by which two texts of a scenario are compared.
+const COMPARED_PLANS: u64 = 8;
 
 /// Replays a case (`scenario/variant@seed`, or `@data` for the shortest run that damages data), a case folder of the store, a scenario file with one
 /// variant and one seed, or a plan that was printed as JSON.
@@ -75,6 +77,9 @@ pub fn plan_of(
         (None, _) => return Err(ambiguous_case(&scenario, seed)),
     };
     if let Some(story) = story {
+        if let Some(plan) = stored_story(catalogue, &scenario, &variant, story) {
+            return Ok((plan, Some(scenario)));
+        }
         let none = || {
             let message = match story {
                 Story::Margin => format!("`{name_part}` has no margin"),
@@ -87,6 +92,18 @@ pub fn plan_of(
     }
     let seed = seed.or((scenario.seeds == 1).then_some(0)).ok_or_else(|| ambiguous_case(&scenario, None))?;
     Ok((scenario.plan(&variant, seed), Some(scenario)))
+}
+
+/// The plan of a story that `compare` has stored beside this scenario's folder. `None` if there is none, or if the
+/// scenario was edited since. The stored text differs in its expectations, so the plans are compared.
+fn stored_story(catalogue: &Catalogue, scenario: &Scenario, variant: &str, story: Story) -> Option<Plan> {
+    let dir = Path::new(&scenario.path).parent()?.parent()?;
+    let folder = store::story_folder(dir, &scenario.id, variant, story)?;
+    let (plan, searched) = stored_case(catalogue, &folder).ok()?;
+    let searched = searched?;
+    let is_unchanged =
+        (0..COMPARED_PLANS).all(|seed| searched.plan(variant, seed) == scenario.plan(variant, seed));
+    is_unchanged.then_some(plan)
 }
 
 /// Finds the plan and the scenario of a case. Fails if `what` names a plan file, which has no scenario.

@@ -59,11 +59,12 @@ pub use request::{Request, Wanted};
 pub use rows::{JobRow, named_variants};
 pub use scenarios::faults::{JobScenario, LARGEST_DRIFT};
 pub use scenarios::times::work_under;
+pub use trials::safe_setting::SafeSetting;
 pub use trials::widening::{ShorterOutage, Widening};
 
 use fencepost_explore::grid::GridTable;
 use fencepost_sweep::{ReplayError, RunEvent};
-use margins::table::SearchedJob;
+use margins::table::{SearchedJob, TableEvent};
 
 /// The progress of [`answer()`], in the order in which it is reported.
 pub enum JobEvent<'a> {
@@ -72,8 +73,9 @@ pub enum JobEvent<'a> {
         done: u64,
         of: u64,
     },
-    /// The table is known. The answer has nothing else yet.
-    Table(&'a GridTable, &'a JobAnswer),
+    /// Further cells are final. The function builds the table and the answer as far as they are known. A cell of the
+    /// table is final once it has its search.
+    Cells(&'a dyn Fn() -> (GridTable, JobAnswer)),
     FurtherRuns {
         done: u64,
         of: u64,
@@ -93,28 +95,23 @@ pub fn answer(
     let bench = Workbench { catalogue: &catalogue, ..bench };
     let watched = bench.watched_catalogue();
 
-    let on_run = |event: &RunEvent| on_event(JobEvent::RandomRuns(event));
-    let on_search = |done, of| on_event(JobEvent::Searches { done, of });
-    let job = SearchedJob::search(
-        &request.rows,
-        &request.rows_with_two_holders(),
-        bench,
-        &watched,
-        &on_run,
-        &on_search,
-    )?;
+    let on_table = |event: TableEvent<'_, '_>| match event {
+        TableEvent::RandomRuns(event) => on_event(JobEvent::RandomRuns(event)),
+        TableEvent::Searches { done, of } => on_event(JobEvent::Searches { done, of }),
+        TableEvent::Cells(so_far) => on_event(JobEvent::Cells(&|| {
+            let job = so_far();
+            let answer = JobAnswer::of_table(request, &job);
+            (job.table, answer)
+        })),
+    };
+    let job = SearchedJob::search(&request.rows, &request.wanted_margins(), bench, &watched, &on_table)?;
     let mut answer = JobAnswer { bug_searches, ..JobAnswer::of_table(request, &job) };
-    if answer.compares_locks {
-        answer.add_facts(&job);
-    }
-    on_event(JobEvent::Table(&job.table, &answer));
+    answer.add_outages_and_costs(&job);
+    on_event(JobEvent::Cells(&|| (job.table.clone(), answer.clone())));
 
     if let Some(guard) = request.guard() {
         let searches = answer.add_headroom(&job, &guard.job)?;
         answer.guard = Some(guard.judge(&job, &answer.named_limits(), &searches)?);
-    }
-    if wanted == Wanted::Everything && !answer.compares_locks {
-        answer.add_facts(&job);
     }
     if wanted > Wanted::Table {
         answer.add_further_runs(&job, wanted, &|done, of| on_event(JobEvent::FurtherRuns { done, of }));

@@ -5,11 +5,12 @@ use crate::guard::judge::Guard;
 use crate::guard::writing::{new_file, with_floors};
 use crate::kind::JobKind;
 use crate::margins::limits::LockLimits;
+use crate::margins::table::WantedMargins;
 use crate::misfit::{beyond_simulator, check_kinds};
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::{Times, work_under};
-use fencepost_model::{Commit, FaultKind, Span};
+use fencepost_model::{Commit, FaultKind, Gate, Span};
 use fencepost_scenario::{Accept, Job, Variant, parse};
 use fencepost_sweep::job::{apply_job, side_effects};
 use fencepost_sweep::job_file::LoadedJob;
@@ -39,6 +40,8 @@ pub struct Request {
     pub rows: Vec<JobRow>,
     /// Whether the user has named the locks, and so presumably runs them.
     pub are_named: bool,
+    /// Whether somebody reads the margins that the terminal's answer does not print.
+    pub wants_every_margin: bool,
     /// The command line that asks this question; `None` if there is none.
     pub command: Option<String>,
     /// Sentences about values that are not used as given.
@@ -89,7 +92,8 @@ impl Request {
 
     fn new(catalogue: &Catalogue, rows: Vec<JobRow>, mut notes: Vec<String>, source: Source) -> Request {
         notes.extend(rows.iter().find_map(shortened_work));
-        let mut request = Request { rows, are_named: true, command: None, notes, source };
+        let mut request =
+            Request { rows, are_named: true, wants_every_margin: true, command: None, notes, source };
         // A file with floors runs in CI, where cures would only cost time.
         if !request.is_judged() {
             request.rows = with_cures(&request.rows, &catalogue.vocabulary());
@@ -106,6 +110,17 @@ impl Request {
         };
         let named = self.rows.iter().filter(|row| row.cure_of.is_none());
         !self.is_judged() && named.count() > 1 && self.rows.iter().all(is_about_locks)
+    }
+
+    pub(crate) fn wanted_margins(&self) -> WantedMargins {
+        // Behind a gate, the floors of a job file are about two holders.
+        let may_have_floors =
+            |row: &JobRow| row.cure_of.is_none() && (self.guard().is_some() || row.lock.gate != Gate::None);
+        let brief = self.rows.iter().filter(|row| !self.wants_every_margin && !may_have_floors(row));
+        WantedMargins {
+            with_two_holders: self.rows_with_two_holders(),
+            brief: brief.map(|row| row.lock.name.clone()).collect(),
+        }
     }
 
     /// The rows that need the margins from which two clients hold their lock.

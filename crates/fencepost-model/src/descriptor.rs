@@ -1,6 +1,8 @@
 //! The data sheet of a system, which is a lock together with the servers it needs.
 
-use crate::{Claim, EndReason, Gate, ServiceLevel, SettingSpec, Settings, Span, Tolerance, WorkloadPlan};
+use crate::{
+    Claim, Design, EndReason, Gate, ServiceLevel, SettingSpec, Settings, Span, Tolerance, WorkloadPlan,
+};
 
 /// Describes a system: its features, settings, machines and claims. Whatever depends on the
 /// settings is a plain function, so a descriptor can be read without running anything.
@@ -15,6 +17,8 @@ pub struct Descriptor {
     /// Real libraries and products that implement this lock with these settings. May be empty.
     pub libraries: fn(&Settings) -> &'static [&'static str],
     pub features: fn(&Settings) -> Features,
+    /// `None` if it is not stated.
+    pub design: fn(&Settings) -> Option<Design>,
     pub settings: &'static [SettingSpec],
     /// Switches that make the algorithm violate its own claims.
     pub defects: &'static [DefectSpec],
@@ -45,6 +49,7 @@ impl Descriptor {
         not_modelled: "nothing",
         libraries: |_| &[],
         features: |_| Features::default(),
+        design: |_| None,
         settings: &[],
         defects: &[],
         roles: &[],

@@ -29,6 +29,7 @@ mod claim;
 mod commit;
 pub mod csv;
 mod descriptor;
+mod design;
 mod digest;
 mod distribution;
 mod draw;
@@ -77,6 +78,7 @@ pub use commit::Commit;
 pub use descriptor::{
     Bounds, ClaimContext, DefectSpec, Descriptor, Features, MachineSpec, ToleranceContext, WorkloadSpec,
 };
+pub use design::{Design, LeaseClock, Storage};
 pub use digest::Digest;
 pub use distribution::Distribution;
 pub use draw::{Cause, DrawKey, DrawPurpose, GENERATOR, Origin};

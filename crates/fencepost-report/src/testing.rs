@@ -28,7 +28,16 @@ impl Default for TestRun {
 impl TestRun {
     pub fn recorded(&self) -> RecordedRun<'_> {
         let TestRun { roster, judgement, history } = self;
-        RecordedRun { plan: None, faults: &[], fault_roles: &[], roster, judgement, history, imported: None }
+        RecordedRun {
+            plan: None,
+            faults: &[],
+            fault_roles: &[],
+            roster,
+            judgement,
+            history,
+            story: None,
+            imported: None,
+        }
     }
 }
 

@@ -52,6 +52,11 @@ const WITHOUT_MODEL: &[(&[&str], &str)] = &[
         "take `postgresql`. A lock that ends with the transaction of your writes is its row `+ in transaction`",
     ),
     (
+        &["dsync", "minio"],
+        "the nearest is `redlock`, a majority of servers that keep their votes in memory. `quorum` is not the same: its \
+         servers sync each vote to disk, and agree on one order",
+    ),
+    (
         &["laravel", "withoutoverlapping", "ononeserver"],
         "the nearest is `redis`. `WithoutOverlapping` never expires unless you call `expireAfter`: add \
          `--set expiry=false`. `onOneServer` keeps a key for each tick, and never releases it",

@@ -53,6 +53,12 @@ pub(crate) fn colours_on_stderr() -> bool {
     anstream::AutoStream::choice(&std::io::stderr()) != anstream::ColorChoice::Never
 }
 
+/// Text for people, for a library that writes it to standard error itself.
+pub(crate) fn for_stderr(text: &str) -> String {
+    let text = for_terminal(&as_typed(text));
+    if colours_on_stderr() { text } else { anstream::adapter::strip_str(&text).to_string() }
+}
+
 /// Prints a message for people to standard error. Errors are ignored.
 pub(crate) fn print_stderr(text: &str) {
     let _ = anstream::stderr().write_all(for_terminal(&as_typed(text)).as_bytes());

@@ -1,5 +1,6 @@
 //! Shows progress on standard error, which keeps it out of the results on standard output.
 
+use crate::output::for_stderr;
 use crate::stopwatch::Stopwatch;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::time::Duration;
@@ -17,7 +18,7 @@ impl Progress {
 
     /// Starts a bar that counts something else than runs.
     pub fn counting(noun: &'static str, is_shown: bool) -> Progress {
-        let template = "{bar:30} {human_pos} of {human_len} {prefix} · {per_sec:0} · {eta} left";
+        let template = "{msg}{bar:30} {human_pos} of {human_len} {prefix} · {per_sec:0} · {eta} left";
         Progress::styled(template, noun, is_shown)
     }
 
@@ -28,6 +29,16 @@ impl Progress {
 
     pub fn set_message(&self, text: &str) {
         self.bar.set_message(fencepost_report::inert::for_terminal(text));
+    }
+
+    pub fn is_visible(&self) -> bool {
+        !self.bar.is_hidden()
+    }
+
+    /// Replaces the lines above a bar that counts. They vanish with it.
+    pub fn show_above(&self, lines: &str) {
+        self.bar.set_message(format!("{}\n", for_stderr(lines)));
+        self.bar.force_draw();
     }
 
     fn styled(template: &str, noun: &'static str, is_shown: bool) -> Progress {

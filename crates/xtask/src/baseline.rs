@@ -19,24 +19,6 @@ pub fn seconds(program: &Path) -> io::Result<f64> {
     Ok(cost.processor_seconds)
 }
 
-/// Runs these commands in one folder, and describes those that miss their limits. Each command comes with the limit
-/// for its processor time.
-pub fn costly_commands(program: &Path, cases: &[(&str, f64)], max_megabytes: u64) -> io::Result<Vec<String>> {
-    let folder = tempfile::tempdir()?;
-    let mut misses = Vec::new();
-    for &(arguments, limit) in cases {
-        // The speed of a shared machine changes within minutes, so each command gets a fresh baseline.
-        let baseline = seconds(program)?;
-        let cost = measure(program, folder.path(), arguments)?;
-        let ratio = cost.processor_seconds / baseline;
-        println!("{arguments:<58}{}, {ratio:.3} times the baseline", cost.figures());
-        if ratio > limit || cost.megabytes > max_megabytes {
-            misses.push(format!("`{arguments}` may take {limit} times the baseline and {max_megabytes} MB"));
-        }
-    }
-    Ok(misses)
-}
-
 pub fn measure(program: &Path, folder: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
     let result = MeasuredCommand::run(program, folder, arguments)?;
     if result.code != 0 {

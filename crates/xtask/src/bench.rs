@@ -32,14 +32,10 @@ pub enum Measurement {
     Searches,
     /// Time and memory of `verify` on a Python library and one Redis, beside random runs alone
     Library,
-    /// `compare` with long leases and with each kind of server, beside random runs alone
-    Leases,
-    /// `compare` beside an earlier release, which it builds
+    /// `compare`, its guard, `run`, `verify`, `replay` and `report`, beside an earlier release, which it builds
     Compare,
     /// The start of a service under the tracer, beside a native start
     Start,
-    /// Time and memory of the grid with its margins, of `compare` and of `margin`, beside the random runs alone
-    Grid,
     /// Time, scaling and memory of `verify`, beside random runs alone
     Verify,
     /// The time that Chromium takes to open the page of a long run, and to take a step
@@ -81,9 +77,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Systems => (part, crate::bench_systems::run(root)),
         Measurement::Searches => (part, TaskOutcome::of_misses(crate::bench_searches::misses(root))),
         Measurement::Library => (part, TaskOutcome::of_misses(crate::bench_library::misses(root))),
-        Measurement::Leases => (part, TaskOutcome::of_misses(crate::bench_leases::misses(root))),
         Measurement::Compare => (part, TaskOutcome::of_misses(crate::bench_compare::misses(root))),
-        Measurement::Grid => (part, TaskOutcome::of_misses(crate::bench_grid::misses(root))),
         Measurement::Verify => (part, TaskOutcome::of_misses(crate::bench_verify::misses(root))),
         Measurement::Page => (part, crate::bench_page::run(root)),
         Measurement::Peers => (part, TaskOutcome::of_misses(crate::bench_peers::misses(root))),

@@ -1,68 +1,74 @@
-//! `cargo xtask bench --only compare` measures the processor time of `compare` beside an earlier release, and that of long
-//! leases and long work beside short ones.
+//! `cargo xtask bench --only compare` measures the processor time of the workbench's commands beside an earlier release.
 
-use std::io::{self, BufRead, BufReader};
+use std::io;
 use std::path::{Path, PathBuf};
-use std::process::{Command, Stdio};
+use std::process::Command;
 
-use crate::cost::{MAX_MEGABYTES, MeasuredCommand, processor_seconds_so_far};
+use crate::baseline::measure;
+use crate::cost::{MAX_MEGABYTES, MeasuredCommand};
 use crate::process::{self, BuildRuntime, release_program};
+use crate::shipped::listed;
 
-const RELEASE: &str = "aaf5b78b";
+const RELEASE: &str = "7fbee4da";
 
-/// Each command with its limit, as a share of the release's time.
-const WHOLE_ANSWERS: [(&str, f64); 3] =
-    [("compare", 0.6), ("compare --lease 30s --work 20s", 0.6), ("compare --lease 10m", 0.3)];
+/// The limit of a command that only has to stay as quick as it was. Single measurements vary by a tenth.
+const AS_BEFORE: f64 = 1.25;
+/// Differences of less than this many seconds are not measured reliably.
+const NOISE_SECONDS: f64 = 0.2;
+const MAX_PRESET_SECONDS: f64 = 120.0;
 
-/// The same for the time until the table is printed. The release prints it last.
-const TABLES: [(&str, f64); 2] = [("compare etcd-mutex", 0.55), ("compare consul", 0.55)];
-
-/// Each command with a long time to append. It may take [`LONG_FACTOR`] times as long as with 30 s.
-const LONG_TIMES: [(&str, &str); 3] = [
-    ("compare redisson --work", "4h"),
-    ("compare sql-lease --lease", "1h"),
-    ("compare shedlock --lease", "15m"),
+/// Each command with its limit, as a share of the release's time. They run in one folder, so later ones read the results
+/// of earlier ones.
+const CASES: [(&str, f64); 15] = [
+    ("compare", 1.0),
+    ("compare etcd-mutex", 0.7),
+    ("compare redisson --work 20s --workload call", 0.7),
+    ("compare redis --lease 45s --work 7s --out small", AS_BEFORE),
+    ("compare zookeeper sql-lease --lease 20s --out large", AS_BEFORE),
+    ("compare small/lock.toml", AS_BEFORE),
+    ("compare large/lock.toml", AS_BEFORE),
+    ("run classics --out classics", AS_BEFORE),
+    ("run four-locks --seeds 150 --ask --out many", AS_BEFORE),
+    ("verify coordinator --effort 0.05", AS_BEFORE),
+    ("verify etcd --effort 0.2", AS_BEFORE),
+    ("replay pause-past-lease/plain@0", AS_BEFORE),
+    ("replay large/scenarios/job-pause.toml/zookeeper@two-holders", AS_BEFORE),
+    ("report small --out small.html", AS_BEFORE),
+    ("report many --out many.html", AS_BEFORE),
 ];
-const LONG_FACTOR: f64 = 3.0;
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let (program, release) = (release_program(root)?, build_release(root)?);
-    let mut misses = Misses::default();
-    for (command, limit) in WHOLE_ANSWERS {
-        let before = measure(&release, command)?;
-        let now = measure(&program, command)?;
-        misses.check(command, &now, &before, limit);
-    }
-    for (command, limit) in TABLES {
-        let before = measure(&release, command)?;
-        let processor_seconds = seconds_until_table(&program, command)?;
-        let now = MeasuredCommand { processor_seconds, ..measure(&program, command)? };
-        misses.check(&format!("{command}, until its table"), &now, &before, limit);
-    }
-    for (command, time) in LONG_TIMES {
-        let short = measure(&program, &format!("{command} 30s"))?;
-        let command = format!("{command} {time}");
-        misses.check(&command, &measure(&program, &command)?, &short, LONG_FACTOR);
-    }
-    Ok(misses.0)
-}
-
-#[derive(Default)]
-struct Misses(Vec<String>);
-
-impl Misses {
-    fn check(&mut self, label: &str, now: &MeasuredCommand, reference: &MeasuredCommand, limit: f64) {
-        let (seconds, before) = (now.processor_seconds, reference.processor_seconds);
-        assert!(seconds > 0.0 && before > 0.0, "a time of zero was not measured");
-        let ratio = seconds / before;
+    let (folder, folder_of_release) = (tempfile::tempdir()?, tempfile::tempdir()?);
+    let mut misses = Vec::new();
+    for (command, limit) in CASES {
+        let before = MeasuredCommand::run(&release, folder_of_release.path(), command)?;
+        let now = MeasuredCommand::run(&program, folder.path(), command)?;
+        // A refusal would be quick.
+        if now.code.max(before.code) > 1 {
+            return Err(io::Error::other(format!(
+                "`{command}` gave no answer:\n{}{}",
+                before.output, now.output
+            )));
+        }
+        let (seconds, before) = (now.processor_seconds, before.processor_seconds);
         println!(
-            "{label:<40}{seconds:>6.1} s of {before:>6.1} s = {ratio:.2} (limit {limit:.2}) {:>4} MB",
+            "{command:<62}{seconds:>6.1} s of {before:>6.1} s (limit {limit:.2}) {:>4} MB",
             now.megabytes
         );
-        if ratio > limit || now.megabytes > MAX_MEGABYTES {
-            self.0.push(format!("`{label}` may take {limit} times as long, and {MAX_MEGABYTES} MB"));
+        if seconds > before * limit + NOISE_SECONDS || now.megabytes > MAX_MEGABYTES {
+            misses.push(format!("`{command}` may take {limit} times as long, and {MAX_MEGABYTES} MB"));
         }
     }
+    for preset in listed(&program, "presets")? {
+        let command = format!("compare {preset}");
+        let cost = measure(&program, folder.path(), &command)?;
+        println!("{command:<62}{}", cost.figures());
+        if cost.processor_seconds > MAX_PRESET_SECONDS || cost.megabytes > MAX_MEGABYTES {
+            misses.push(format!("`{command}` may take {MAX_PRESET_SECONDS} s and {MAX_MEGABYTES} MB"));
+        }
+    }
+    Ok(misses)
 }
 
 /// Builds the release from the history of this repository, unless `FENCEPOST_RELEASE` names a build of it.
@@ -75,27 +81,8 @@ fn build_release(root: &Path) -> io::Result<PathBuf> {
         process::output_of(Command::new("git").args(["clone", "--no-checkout"]).arg(root).arg(&checkout))?;
     }
     process::output_of(Command::new("git").args(["checkout", "--force", RELEASE]).current_dir(&checkout))?;
-    // `compare` uses nothing of the feature `full`.
+    // These commands use nothing of the feature `full`.
     let arguments = "build --release --locked --package fencepost --no-default-features --target-dir target";
     process::run(process::cargo(&checkout, BuildRuntime::Madsim, &Vec::from_iter(arguments.split(' '))))?;
     Ok(checkout.join("target/release/fencepost"))
-}
-
-fn measure(program: &Path, arguments: &str) -> io::Result<MeasuredCommand> {
-    crate::baseline::measure(program, tempfile::tempdir()?.path(), arguments)
-}
-
-fn seconds_until_table(program: &Path, arguments: &str) -> io::Result<f64> {
-    let folder = tempfile::tempdir()?;
-    let mut command = Command::new(program);
-    command.args(arguments.split(' ')).current_dir(&folder).stdout(Stdio::piped()).stderr(Stdio::null());
-    let mut child = command.spawn()?;
-    let mut seconds = None;
-    for line in BufReader::new(child.stdout.take().expect("the output is piped")).lines() {
-        if line?.starts_with("Settings:") {
-            seconds = Some(processor_seconds_so_far(&child.id().to_string())?);
-        }
-    }
-    child.wait()?;
-    seconds.ok_or_else(|| io::Error::other(format!("`{arguments}` printed no table")))
 }

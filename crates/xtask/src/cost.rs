@@ -1,6 +1,5 @@
 //! Measures the time and memory of a command.
 
-use std::ops::Range;
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
@@ -38,22 +37,11 @@ impl MeasuredCommand {
     }
 }
 
-/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5).
+/// The processor time of all children that have ended: `cutime` and `cstime` of proc(5), which count hundredths.
 pub fn seconds_of_children() -> io::Result<f64> {
-    seconds_in_stat("self", 13..15)
-}
-
-/// The processor time of a running process and of all its descendants.
-pub fn processor_seconds_so_far(pid: &str) -> io::Result<f64> {
-    let of_children: io::Result<f64> = children(pid).split_whitespace().map(processor_seconds_so_far).sum();
-    Ok(seconds_in_stat(pid, 11..15)? + of_children?)
-}
-
-/// Adds up these fields after the name of a process. They count hundredths.
-fn seconds_in_stat(pid: &str, wanted: Range<usize>) -> io::Result<f64> {
-    let stat = fs::read_to_string(format!("/proc/{pid}/stat"))?;
+    let stat = fs::read_to_string("/proc/self/stat")?;
     let fields = Vec::from_iter(stat.rsplit(')').next().unwrap_or_default().split_whitespace());
-    Ok(fields[wanted].iter().filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / 100.0)
+    Ok(fields[13..15].iter().filter_map(|ticks| ticks.parse::<f64>().ok()).sum::<f64>() / 100.0)
 }
 
 /// The seconds that a command takes, and the most megabytes that all its processes had at once.

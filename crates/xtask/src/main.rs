@@ -7,8 +7,6 @@ mod arm;
 mod baseline;
 mod bench;
 mod bench_compare;
-mod bench_grid;
-mod bench_leases;
 mod bench_library;
 mod bench_page;
 mod bench_peers;

@@ -45,7 +45,7 @@ fn with_links(page: &str, report: &str, path: &Path) -> io::Result<String> {
         nav #reports aria-label="The reports of fencepost" {
             style { (PreEscaped(STYLE)) }
             @for (folder, name) in REPORTS {
-                a href={ (way_between(report, folder)) "/index.html" } aria-current=[(folder == report && !is_further).then_some("true")] { (name) }
+                a href={ (way_between(report, folder)) "index.html" } aria-current=[(folder == report && !is_further).then_some("true")] { (name) }
                 @if (folder, report) == ("gallery", "gallery") {
                     @for (file, name) in GALLERY { a href=(file) aria-current=[path.ends_with(file).then_some("true")] { (name) } }
                 }
@@ -60,13 +60,17 @@ fn parent_of(report: &str) -> &'static str {
     if report == "gallery" { "reports" } else { "real/reports" }
 }
 
-/// The relative path from the folder of one report to that of another.
+/// The beginning of a relative path from the folder of one report to a file of another. Within one report it is empty, so
+/// that a report can be served by itself.
 fn way_between(from: &str, to: &str) -> String {
+    if from == to {
+        return String::new();
+    }
     if parent_of(from) == parent_of(to) {
-        return format!("../{to}");
+        return format!("../{to}/");
     }
     let to_root = "../".repeat(parent_of(from).split('/').count() + 1);
-    format!("{to_root}{}/{to}", parent_of(to))
+    format!("{to_root}{}/{to}/", parent_of(to))
 }
 
 /// Adds the navigation to every page of a report, such as `libraries`.

@@ -5,7 +5,7 @@ use super::tolerance::tolerances;
 use super::{ConsulDefect, ConsulSettings};
 use crate::shared::session::progress_bounds;
 use fencepost_model::{
-    AfterOutage, Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings,
+    AfterOutage, Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings,
 };
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
@@ -13,6 +13,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     about: "the lock of Consul's Go client: a key that a session locks, and a delay before the next one gets it",
     not_modelled: "agents beside their programs, other health checks",
     libraries: |_| &["`api.Lock` of Consul's Go client", "`consul lock`"],
+    design: |_| Some(Design::DURABLE),
     features,
     settings: ConsulSettings::SPECS,
     defects: ConsulDefect::SPECS,

@@ -3,7 +3,9 @@
 use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{CoordinatorDefect, CoordinatorSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+use fencepost_model::{
+    Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "coordinator",
@@ -12,6 +14,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "the coordinator")],
     machines: |_| vec![MachineSpec { name: "coordinator".to_owned(), role: "store" }],
     rightful_ends: &[EndReason::Released],
+    design: |_| Some(Design::DURABLE),
     features,
     settings: CoordinatorSettings::SPECS,
     defects: CoordinatorDefect::SPECS,

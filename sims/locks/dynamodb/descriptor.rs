@@ -4,7 +4,7 @@ use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{DynamoDbDefect, DynamoDbSettings};
 use fencepost_model::{
-    AfterOutage, Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span,
+    AfterOutage, Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span,
 };
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
@@ -15,6 +15,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "the DynamoDB service")],
     machines: |_| vec![MachineSpec { name: "dynamodb".to_owned(), role: "store" }],
     rightful_ends: &[EndReason::Released],
+    design: |_| Some(Design::DURABLE),
     features,
     settings: DynamoDbSettings::SPECS,
     defects: DynamoDbDefect::SPECS,

@@ -4,13 +4,14 @@ use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{EtcdDefect, EtcdSettings};
 use crate::shared::session::progress_bounds;
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings};
+use fencepost_model::{Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "etcd",
     about: "`concurrency.Mutex` of etcd: each client creates a key with a lease, and the oldest key has the lock",
     not_modelled: "reads from followers, compaction",
     libraries: |_| &["`concurrency.Mutex` of etcd (its token is the revision in `Header()`)"],
+    design: |_| Some(Design::DURABLE),
     features,
     settings: EtcdSettings::SPECS,
     defects: EtcdDefect::SPECS,

@@ -5,7 +5,10 @@ use super::settings::FileMethod;
 use super::tolerance::tolerances;
 use super::{FileDefect, FileSettings};
 use crate::stores::files::{Mount, RESEND_AFTER};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+use fencepost_model::{
+    Bounds, Descriptor, Design, EndReason, Features, LeaseClock, MachineSpec, ServiceLevel, Settings, Span,
+    Storage,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "file",
@@ -14,6 +17,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     roles: &[("store", "the NFS server"), ("kernel", "the kernel that all clients of a local file share")],
     machines,
     rightful_ends: &[EndReason::Released, EndReason::SessionEnded],
+    design,
     features,
     settings: FileSettings::SPECS,
     defects: FileDefect::SPECS,
@@ -48,4 +52,12 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
     let bounds =
         Bounds { hand_over: orphan + lease, dead_holder: orphan + lease + settings.close_after, orphan };
     (settings.method != FileMethod::Exclusive).then_some(bounds)
+}
+
+fn design(settings: &Settings) -> Option<Design> {
+    Some(match FileSettings::of(settings).method {
+        FileMethod::Flock => Design { kept: Storage::Memory, lease: LeaseClock::Session },
+        FileMethod::Exclusive => Design { kept: Storage::Disk, lease: LeaseClock::None },
+        FileMethod::Pid => Design { kept: Storage::Disk, lease: LeaseClock::Session },
+    })
 }

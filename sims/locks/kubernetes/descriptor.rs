@@ -4,7 +4,9 @@ use super::claims::claims;
 use super::settings::ELECTION_TIMEOUT;
 use super::tolerance::tolerances;
 use super::{KubernetesDefect, KubernetesSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+use fencepost_model::{
+    Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "kubernetes",
@@ -12,6 +14,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
             tokens",
     not_modelled: "the API servers in front of etcd, with their caches and limits",
     libraries: |_| &["`leaderelection` of Kubernetes' `client-go`"],
+    design: |_| Some(Design::DURABLE),
     features: |settings| Features {
         extend: true,
         service_level: service_level(settings),

@@ -2,12 +2,13 @@
 
 use super::NaiveSettings;
 use super::claims::claims;
-use fencepost_model::{Descriptor, EndReason, Features, MachineSpec};
+use fencepost_model::{Descriptor, Design, EndReason, Features, LeaseClock, MachineSpec, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "naive-quorum",
     about: "a key on a majority of independent servers, with neither a lease nor a consensus protocol",
     not_modelled: "what `redis` leaves out",
+    design,
     features: |_| Features { status: true, ..Features::default() },
     settings: NaiveSettings::SPECS,
     roles: &[("node", "one of the servers")],
@@ -19,3 +20,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     bounds: |_| None,
     ..Descriptor::EMPTY
 };
+
+fn design(settings: &Settings) -> Option<Design> {
+    Some(Design { kept: NaiveSettings::of(settings).persistence.storage(), lease: LeaseClock::None })
+}

@@ -1,8 +1,11 @@
 //! The data sheet of the quorum lock: its features, settings, servers and claims.
 
 use super::claims::claims;
+use super::settings::Durability;
 use super::{QuorumDefect, QuorumSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span};
+use fencepost_model::{
+    Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span, Storage,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "paxos",
@@ -10,6 +13,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
             version of a lease under a ballot (CASPaxos)",
     not_modelled: "a protocol for changes of membership, and optimisations that skip the first phase",
     libraries: |_| &[],
+    design,
     features,
     settings: QuorumSettings::SPECS,
     defects: QuorumDefect::SPECS,
@@ -54,4 +58,12 @@ fn bounds(settings: &QuorumSettings) -> Bounds {
         // Freeing a lock that its live owner no longer uses may take a few retries of the release.
         orphan: pause.saturating_mul(2) + round.saturating_mul(6),
     }
+}
+
+fn design(settings: &Settings) -> Option<Design> {
+    let kept = match QuorumSettings::of(settings).durability {
+        Durability::None => Storage::Memory,
+        Durability::Always => Storage::Disk,
+    };
+    Some(Design { kept, ..Design::DURABLE })
 }

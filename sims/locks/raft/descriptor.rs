@@ -4,7 +4,7 @@ use super::claims::claims;
 use super::settings::Waiting;
 use super::{RaftDefect, RaftSettings};
 use crate::shared::session::progress_bounds;
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings};
+use fencepost_model::{Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "raft",
@@ -14,6 +14,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
         Some(_) => &[],
         None => &["`Mutex` of etcd (its revision is the token)"],
     },
+    design: |_| Some(Design::DURABLE),
     features,
     settings: RaftSettings::SPECS,
     defects: RaftDefect::SPECS,

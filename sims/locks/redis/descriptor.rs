@@ -4,7 +4,8 @@ use super::claims::claims;
 use super::tolerance::tolerances;
 use super::{FailedRenewal, RedisDefect, RedisSettings, WaitBy};
 use fencepost_model::{
-    AfterOutage, Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings, Span,
+    AfterOutage, Bounds, Descriptor, Design, EndReason, Features, LeaseClock, MachineSpec, ServiceLevel,
+    Settings, Span,
 };
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
@@ -13,6 +14,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
             extend",
     not_modelled: "replication, snapshots, memory limits; expired keys are deleted in order instead of at random",
     libraries: |settings| libraries(&RedisSettings::of(settings)),
+    design,
     features,
     settings: RedisSettings::SPECS,
     defects: RedisDefect::SPECS,
@@ -87,4 +89,10 @@ fn service_level(settings: &Settings) -> Option<ServiceLevel> {
         bounds_before_failover: Some(bounds),
         hand_over_during_faults: None,
     })
+}
+
+fn design(settings: &Settings) -> Option<Design> {
+    let RedisSettings { persistence, expiry, .. } = RedisSettings::of(settings);
+    let lease = if expiry { LeaseClock::Wall } else { LeaseClock::None };
+    Some(Design { kept: persistence.storage(), lease })
 }

@@ -17,6 +17,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
         settings if settings.replicas.fence_epoch => &[],
         settings => redis::libraries(&settings.redis),
     },
+    design: crate::redis::DESCRIPTOR.design,
     features: redis::DESCRIPTOR.features,
     settings: FailoverSettings::SPECS,
     defects: &[],

@@ -2,14 +2,17 @@
 
 use super::claims::claims;
 use super::tolerance::tolerances;
-use super::{RedlockDefect, RedlockSettings};
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, ServiceLevel, Settings, Span};
+use super::{NodePersistence, RedlockDefect, RedlockSettings};
+use fencepost_model::{
+    Bounds, Descriptor, Design, EndReason, Features, LeaseClock, ServiceLevel, Settings, Span, Storage,
+};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "redlock",
     about: "Redlock: the same key on a majority of independent Redis servers",
     not_modelled: "what the model of one Redis leaves out; with `replicas`, what `redis-failover` leaves out, and `WAIT`",
     libraries: |_| &["redsync", "node-redlock"],
+    design,
     features,
     settings: &super::settings::SPECS,
     defects: RedlockDefect::SPECS,
@@ -83,4 +86,12 @@ fn bounds_before_failover(settings: &RedlockSettings) -> Option<Bounds> {
         // the node comes back, and the next follows after the longest back-off.
         orphan: settings.pace().slowest + exchange.saturating_mul(2),
     })
+}
+
+fn design(settings: &Settings) -> Option<Design> {
+    let kept = match RedlockSettings::of(settings).persistence {
+        NodePersistence::Silent => Storage::MemoryWithDelay,
+        other => other.of_server().storage(),
+    };
+    Some(Design { kept, lease: LeaseClock::Wall })
 }

@@ -5,7 +5,10 @@ use super::defects::SqlSessionDefect;
 use super::settings::{Setup, SqlSessionSettings};
 use super::tolerance::tolerances;
 use crate::stores::sql::{SQL_DESCRIPTOR, SqlSettings};
-use fencepost_model::{Bounds, DefectSpec, Descriptor, EndReason, Features, ServiceLevel, Settings, Span};
+use fencepost_model::{
+    Bounds, DefectSpec, Descriptor, Design, EndReason, Features, LeaseClock, ServiceLevel, Settings, Span,
+    Storage,
+};
 
 const DEFECTS: (&[DefectSpec], &[DefectSpec]) =
     SqlSessionDefect::SPECS.split_at(SqlSessionDefect::ImplicitRelease as usize);
@@ -15,6 +18,7 @@ pub(super) const ADVISORY: Descriptor = Descriptor {
     about: "an advisory lock of PostgreSQL, held until it is unlocked, or its transaction or session ends",
     not_modelled: "a rollback of the protected data, the size of a pool, a second failover",
     libraries: |_| &["PALs for Python", "`with_advisory_lock` for Ruby", "`advisory-lock` for Node"],
+    design: |_| Some(Design { kept: Storage::Memory, lease: LeaseClock::Session }),
     features: |settings| Features {
         extend: true,
         reentrant: Setup::of(settings).client.uses_one_connection(),

@@ -2,10 +2,13 @@
 
 use super::claims::claims;
 use super::defects::SqlTableDefect;
-use super::settings::{Setup, SqlTableSettings};
+use super::settings::{ExpiryClock, Setup, SqlTableSettings};
 use super::tolerance::tolerances;
 use crate::stores::sql::{SQL_DESCRIPTOR, SqlSettings, StandbyMode};
-use fencepost_model::{AfterOutage, Bounds, Descriptor, EndReason, Features, ServiceLevel, Settings, Span};
+use fencepost_model::{
+    AfterOutage, Bounds, Descriptor, Design, EndReason, Features, LeaseClock, ServiceLevel, Settings, Span,
+    Storage,
+};
 
 pub(super) const LEASE: Descriptor = Descriptor {
     name: "sql-lease",
@@ -15,6 +18,7 @@ pub(super) const LEASE: Descriptor = Descriptor {
         true => &[],
         false => &["ShedLock", "`JdbcLockRegistry` of Spring Integration"],
     },
+    design,
     features,
     settings: joined_specs!(
         SqlTableSettings, SqlSettings;
@@ -84,4 +88,14 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
         dead_holder: expired,
         orphan: if client.clean_up { freed } else { expired },
     })
+}
+
+fn design(settings: &Settings) -> Option<Design> {
+    let setup = Setup::of(settings);
+    let lease = match setup.client.clock {
+        _ if !setup.lease.expiry => LeaseClock::None,
+        ExpiryClock::Server => LeaseClock::Wall,
+        ExpiryClock::Client => LeaseClock::Clients,
+    };
+    Some(Design { kept: Storage::Disk, lease })
 }

@@ -5,13 +5,14 @@ use super::settings::StopAt;
 use super::tolerance::tolerances;
 use super::{ZooKeeperDefect, ZooKeeperSettings};
 use crate::shared::session::progress_bounds;
-use fencepost_model::{Bounds, Descriptor, EndReason, Features, MachineSpec, ServiceLevel, Settings};
+use fencepost_model::{Bounds, Descriptor, Design, EndReason, Features, MachineSpec, ServiceLevel, Settings};
 
 pub const DESCRIPTOR: Descriptor = Descriptor {
     name: "zookeeper",
     about: "Curator's mutex on ZooKeeper: an ephemeral sequential node for each contender, served in their order",
     not_modelled: "followers that serve clients, containers and other kinds of nodes",
     libraries: |_| &["`InterProcessMutex` of Apache Curator (its token is the `czxid` of its node)"],
+    design: |_| Some(Design::DURABLE),
     features,
     settings: ZooKeeperSettings::SPECS,
     defects: ZooKeeperDefect::SPECS,

@@ -1,6 +1,7 @@
 //! The settings that decide whether a key survives a restart, a lack of memory and a failover.
 
 use fencepost_model::Span;
+use fencepost_model::Storage;
 
 words! {
     /// The data that the server keeps across a restart.
@@ -11,6 +12,16 @@ words! {
         AofEverySecond = "aof-everysec",
         /// a restart loses nothing that was acknowledged
         AofAlways = "aof-always",
+    }
+}
+
+impl Persistence {
+    pub(crate) const fn storage(self) -> Storage {
+        match self {
+            Persistence::None => Storage::Memory,
+            Persistence::AofEverySecond => Storage::LazyDisk,
+            Persistence::AofAlways => Storage::Disk,
+        }
     }
 }
 

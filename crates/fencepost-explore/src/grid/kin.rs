@@ -52,10 +52,11 @@ fn without_cure(catalogue: &Catalogue, scenario: &Scenario, variant: &Variant) -
 }
 
 /// Searches the rows of one group. `prepare` sees each search before it begins, and `seeds` gives the scenario's runs that
-/// are tried if the search of a variant does not find a harm.
+/// are tried if the search of a variant does not find a harm. The variants in `brief` get only their printed margins.
 pub(super) fn search_together<'r, 'a>(
     targets: &'r [SearchTarget<'a>],
     stop: &'a StopFlag,
+    brief: &[String],
     prepare: impl Fn(&Variant, &mut Search<'a>),
     seeds: impl Fn(&Variant, Harm) -> Range<u64>,
 ) -> Vec<SearchedRow<'r, 'a>> {
@@ -75,6 +76,7 @@ pub(super) fn search_together<'r, 'a>(
         }
         prepare(&target.variant, &mut engine);
         let mut search = RowSearch::run(target, engine);
+        search.is_brief = brief.contains(&target.variant.name);
         let limits = search.limits(|harm| seeds(&target.variant, harm));
         if keeps_runs {
             kept = Some((target, search.search.take_twin_runs()));

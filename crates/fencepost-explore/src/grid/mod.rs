@@ -8,6 +8,7 @@ mod cell;
 mod family;
 mod kin;
 mod margin;
+mod row_writer;
 mod rows;
 mod search;
 mod table;

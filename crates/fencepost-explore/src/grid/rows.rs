@@ -1,23 +1,22 @@
 //! Runs the grid's search for each scenario variant, and finds the shortest run for each harm.
 
 use super::kin::{SearchedRow, groups, search_together};
-use super::search::{HarmLimit, RowSearch};
+use super::row_writer::{RowWriter, smallest};
 use super::{Harm, Story};
-use crate::search::{FoundViolation, SearchTarget};
+use crate::search::SearchTarget;
 use crate::tolerance::{SEEDS, Search};
 use fencepost_model::partition::row_digest;
 use fencepost_model::{Plan, Span};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use fencepost_sweep::selection::variant_index;
-use fencepost_sweep::store::{Store, StoredMargin, StoredRow, StoredRun, StoredSearch, StoredSweep};
+use fencepost_sweep::store::{Store, StoredRow, StoredRun, StoredSearch, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, FaultRole, Partition, PlanMonitor, Refused, Replayed, SelectedScenario, Selection, StopFlag,
-    each_in_parallel, record_if_short, status_of,
+    Catalogue, Partition, PlanMonitor, Refused, SelectedScenario, Selection, StopFlag, each_in_parallel,
 };
 use std::collections::{BTreeMap, BTreeSet};
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::{Arc, Mutex};
 
 /// The way in which [`search_rows`] runs.
 #[non_exhaustive]
@@ -31,11 +30,23 @@ pub struct GridSearchOptions<'a> {
     pub monitor: Option<&'a PlanMonitor>,
     /// The variants that also get the margin of [`Story::TwoHolders`].
     pub with_two_holders: &'a [String],
+    /// The variants whose margins get a safe size only if the answer of `compare` prints them.
+    pub brief: &'a [String],
+    /// Gets the number of each stored row and its search, as soon as that is final.
+    pub on_row: &'a (dyn Fn(usize, &StoredSearch) + Sync),
 }
 
 impl GridSearchOptions<'_> {
     pub fn new(threads: usize, runtime: Runtime) -> Self {
-        GridSearchOptions { threads, runtime, partition: None, monitor: None, with_two_holders: &[] }
+        GridSearchOptions {
+            threads,
+            runtime,
+            partition: None,
+            monitor: None,
+            with_two_holders: &[],
+            brief: &[],
+            on_row: &|_, _| {},
+        }
     }
 }
 
@@ -50,7 +61,7 @@ pub fn search_rows(
     store: Option<&Store>,
     on_progress: &(dyn Fn(u64, u64) + Sync),
 ) -> Result<BTreeMap<usize, WorstRuns>, Refused> {
-    let kin = Kin::all(catalogue, selection, options.partition);
+    let mut kin = Kin::all(catalogue, selection, options.partition);
     let total = kin.iter().map(|group| group.rows.len() as u64).sum();
     let mut passed: BTreeMap<usize, BTreeSet<u64>> = BTreeMap::new();
     let mut note = |row: usize, run: &StoredRun| {
@@ -75,23 +86,30 @@ pub fn search_rows(
             let row = swept.as_ref().zip(group.rows.get(&variant.name)).map(|(swept, row)| &swept.rows[*row]);
             row.and_then(|row| first_seed_with(harm, row)).map_or(0..0, |seed| seed..seed + 1)
         };
+        let searched = search_together(&targets, stop, options.brief, skip_passed, failed);
         let mut results = Vec::new();
-        for (target, searched) in targets.iter().zip(search_together(&targets, stop, skip_passed, failed)) {
+        for (target, SearchedRow { mut search, mut limits }) in targets.iter().zip(searched) {
             let Some(row) = group.rows.get(&target.variant.name) else { continue };
-            let SearchedRow { mut search, limits } = searched;
             let is_asked = options.with_two_holders.contains(&target.variant.name);
             let seeds = failed(&target.variant, Harm::Exclusion);
-            let two_holders = is_asked.then(|| search.two_holders(seeds)?.margin).flatten();
+            let two_holders = is_asked.then(|| search.two_holders(seeds)).flatten();
+            search.tighten(&mut limits);
             on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, total);
             let Some(store) = store.filter(|_| !stop.is_raised()) else { continue };
-            let mut stored = stored(catalogue, (&search, &limits), target, &group.chosen.called, store)?;
-            stored.two_holders = two_holders;
+            let writer = RowWriter { catalogue, target, called: &group.chosen.called, store };
+            let stored = writer.store(&search, &limits, two_holders.as_ref())?;
+            (options.on_row)(*row, &stored);
             let damage = limits.iter().find(|it| it.harm == Harm::Data).map(|it| it.found.plan.clone());
-            results.push((*row, (stored, WorstRuns { damage, outage: search.longest_outage })));
+            let two_holders = two_holders.map(|it| it.found.plan);
+            results.push((*row, (stored, WorstRuns { damage, two_holders, outage: search.longest_outage })));
         }
         Ok(results)
     };
-    let results = each_in_parallel(&kin, threads, search_group);
+    // A search takes about as long as its random runs, times a constant.
+    let events =
+        |row: &usize| swept.as_ref().map_or(0, |it| it.rows[*row].events / it.rows[*row].runs.max(1));
+    kin.sort_by_key(|group| group.rows.values().map(events).sum::<u64>());
+    let results = from_both_ends(&kin, threads, search_group);
     let results: Vec<_> = results.into_iter().collect::<Result<_, Refused>>()?;
     let by_row = BTreeMap::from_iter(results.into_iter().flatten());
     let (searches, worst) = by_row.into_iter().map(|(row, (search, worst))| (search, (row, worst))).unzip();
@@ -99,10 +117,26 @@ pub fn search_rows(
     Ok(worst)
 }
 
+/// Works on items that are sorted by their cost. One thread begins with the cheapest, so that the first results come soon.
+/// The others begin with the dearest, so that none of those is left for the end. The results have no fixed order.
+fn from_both_ends<T: Sync, R: Send>(items: &[T], threads: usize, work: impl Fn(&T) -> R + Sync) -> Vec<R> {
+    let left = Mutex::new(items.iter());
+    let worker = |number: &usize| {
+        let take = || {
+            let mut left = left.lock().expect("taking an item does not panic");
+            if *number == 0 { left.next() } else { left.next_back() }
+        };
+        Vec::from_iter(std::iter::from_fn(take).map(&work))
+    };
+    each_in_parallel(&Vec::from_iter(0..threads), threads, worker).into_iter().flatten().collect()
+}
+
 /// The runs of a search on which a changed setting is tried first.
 pub struct WorstRuns {
     /// The run that damages the data just beyond the margin.
     pub damage: Option<Arc<Plan>>,
+    /// The run just beyond the margin of two holders; `None` unless that margin was asked for.
+    pub two_holders: Option<Arc<Plan>>,
     /// The longest outage, and its run.
     pub outage: Option<(Span, Arc<Plan>)>,
 }
@@ -141,12 +175,6 @@ fn first_seed_with(harm: Harm, row: &StoredRow) -> Option<u64> {
     properties.filter_map(|property| property.first).min()
 }
 
-/// The limit of the harm that begins first; `None` unless all margins are known.
-fn smallest(limits: &[HarmLimit]) -> Option<&HarmLimit> {
-    let first = limits.iter().min_by_key(|limit| limit.margin.as_ref().map(StoredMargin::rank));
-    first.filter(|limit| limit.margin.is_some())
-}
-
 /// The run of a variant that tells this story: one of the search, or else one of the scenario's seeds. `None` if there
 /// is no such run.
 pub(crate) fn story_plan(
@@ -167,7 +195,7 @@ pub(crate) fn story_plan(
         true => further.clone(),
         false => 0..0,
     };
-    let mut rows = group.iter().zip(search_together(&targets, &stop, |_, _| {}, seeds));
+    let mut rows = group.iter().zip(search_together(&targets, &stop, &[], |_, _| {}, seeds));
     let (_, row) = rows.find(|(variant, _)| variant.name == *wanted).expect("the variant is in its group");
     let SearchedRow { mut search, mut limits } = row;
     let found = match story {
@@ -181,47 +209,4 @@ pub(crate) fn story_plan(
         }
     };
     Ok(found.map(|found| Arc::unwrap_or_clone(found.plan)))
-}
-
-/// Stores the story of the worst violation, and returns the search in its stored form.
-fn stored(
-    catalogue: &Catalogue,
-    (search, limits): (&RowSearch<'_, '_>, &[HarmLimit]),
-    target: &SearchTarget<'_>,
-    called: &str,
-    store: &Store,
-) -> Result<StoredSearch, Refused> {
-    let mut found: Vec<FoundViolation> = Vec::new();
-    for same in search
-        .sorted()
-        .chunk_by(|one, next| Harm::of_property(one.property) == Harm::of_property(next.property))
-    {
-        let harm = Harm::of_property(same[0].property);
-        let limit = limits.iter().find(|limit| limit.harm == harm);
-        let story = search.story(harm, limit).expect("the search has found this harm");
-        let others =
-            same.iter().filter(|it| (it.property, &it.standing) != (story.property, &story.standing));
-        let others = Vec::from_iter(others.map(|it| (*it).clone()));
-        found.extend([story].into_iter().chain(others));
-    }
-    if let Some(worst) = found.first().filter(|worst| !worst.is_fatal())
-        && let Ok(result) = record_if_short(catalogue, &worst.plan, Runtime::best())
-    {
-        let called = format!("{called}/{}@{}", target.variant.name, Harm::of_property(worst.property).word());
-        let (plan, scenario) = ((*worst.plan).clone(), target.scenario.clone());
-        let (status, second) = (status_of(&plan, Some(&scenario), &result), Some(result.digest));
-        // The plan has only the faults that it needs.
-        let fault_roles = vec![FaultRole::Cause; plan.faults.len()];
-        let replayed =
-            Replayed { called, plan, scenario: Some(scenario), result, second, status, fault_roles };
-        store.store_story(&replayed, &target.variant.descriptor)?;
-    }
-    let mut stored = StoredSearch::default();
-    (stored.scenario, stored.variant) = (target.scenario.id.clone(), target.variant.name.clone());
-    (stored.runs, stored.unclear) = (search.findings.runs, search.doubt.clone());
-    stored.found = found.iter().map(|it| store.violation(it.property, &it.violation, &it.roster)).collect();
-    stored.longest_outage = search.longest_outage.as_ref().map(|(length, _)| *length);
-    stored.margins = limits.iter().filter_map(|limit| limit.margin.clone()).collect();
-    stored.margin = smallest(limits).and_then(|limit| limit.margin.clone());
-    Ok(stored)
 }

@@ -1,14 +1,14 @@
 //! The grid's search of one scenario variant.
 
 use super::margin::stored_margin;
-use super::{Harm, severity};
+use super::{Harm, Story, severity};
 use crate::search::{FoundViolation, SearchFindings, SearchTarget};
 use crate::tolerance::{
     Answer, Limit, Precision, Question, Search, SharedRuns, Sizes, Wanted, broken_in, remove_clients,
 };
-use fencepost_model::{Plan, Span};
+use fencepost_model::{Gate, Plan, Span};
 use fencepost_sweep::store::StoredMargin;
-use fencepost_sweep::{Crash, StandingKind, catch_panic, is_two_holders};
+use fencepost_sweep::{Crash, StandingKind, catch_panic};
 use std::sync::Arc;
 
 /// The result of searching one scenario variant with the sizes that its file gives.
@@ -19,7 +19,12 @@ pub struct RowSearch<'r, 'a> {
     /// The reason why the search cannot vouch for what it did not find; `None` if it can.
     pub doubt: Option<String>,
     pub longest_outage: Option<(Span, Arc<Plan>)>,
+    /// Whether only those margins are attacked that the answer of `compare` prints.
+    pub(super) is_brief: bool,
 }
+
+/// The harms whose margins seldom reach a reader. They are first only halved.
+const MILD_HARMS: [Harm; 4] = [Harm::Fencing, Harm::Exclusion, Harm::Progress, Harm::Other];
 
 /// The answer for one harm that was done.
 pub struct HarmLimit {
@@ -29,6 +34,17 @@ pub struct HarmLimit {
     pub found: FoundViolation,
     pub harm: Harm,
     limit: Limit,
+    is_attacked: bool,
+}
+
+impl HarmLimit {
+    /// The margin as readers get it. One that was not attacked has no safe size.
+    pub(super) fn stored(&self) -> Option<StoredMargin> {
+        let margin = self.margin.clone()?;
+        let is_unproven =
+            !self.is_attacked && margin.fault.is_some() && (margin.safe.is_some() || margin.times > 1);
+        Some(if is_unproven { margin.without_safe_size() } else { margin })
+    }
 }
 
 impl<'r, 'a> RowSearch<'r, 'a> {
@@ -38,7 +54,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         findings.runs = search.runs();
         let doubt = search.doubt(&|_| true);
         let longest_outage = search.longest_outage();
-        let mut row = RowSearch { target, search, findings, doubt, longest_outage };
+        let mut row = RowSearch { target, search, findings, doubt, longest_outage, is_brief: false };
         crash.into_iter().for_each(|message| row.note_crash(message));
         row
     }
@@ -54,10 +70,41 @@ impl<'r, 'a> RowSearch<'r, 'a> {
     pub fn limits<S: IntoIterator<Item = u64>>(&mut self, seeds: impl Fn(Harm) -> S) -> Vec<HarmLimit> {
         // The runs that do a milder harm show where to look for a worse one.
         let mildest_first = Vec::from_iter(Harm::all()).into_iter().rev();
-        let mut limits = Vec::from_iter(mildest_first.filter_map(|harm| self.limit(harm, seeds(harm))));
+        let mut limits = Vec::from_iter(mildest_first.filter_map(|harm| self.first_limit(harm, seeds(harm))));
         limits.reverse();
-        self.tighten(&mut limits);
+        self.settle(&mut limits);
         limits
+    }
+
+    fn first_limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
+        self.limit_of(Story::Harm(harm), seeds, !MILD_HARMS.contains(&harm))
+    }
+
+    /// Attacks the halved margins that somebody reads. That comes last, so it can only make the others stricter, and a
+    /// brief search agrees with a whole one.
+    fn settle(&mut self, limits: &mut [HarmLimit]) {
+        self.tighten(limits);
+        for index in (0..limits.len()).rev() {
+            if !limits[index].is_attacked && self.is_read(&limits[index], limits) {
+                limits[index].is_attacked = true;
+                self.ask_again(&mut limits[index]);
+            }
+        }
+        self.tighten(limits);
+    }
+
+    /// A brief answer prints wrong tokens if a gate checks them. It prints two holders if nothing guards the data, and
+    /// they begin clearly before its damage.
+    fn is_read(&self, limit: &HarmLimit, all: &[HarmLimit]) -> bool {
+        let of_data = all.iter().find(|it| it.harm == Harm::Data).and_then(|it| it.margin.as_ref());
+        let comes_first =
+            limit.margin.as_ref().zip(of_data).is_none_or(|(own, data)| own.begins_before(data));
+        match (limit.harm, self.target.variant.gate) {
+            _ if !self.is_brief => true,
+            (Harm::Fencing, gate) => gate.needs_tokens(),
+            (Harm::Exclusion, gate) => gate == Gate::None && comes_first,
+            _ => false,
+        }
     }
 
     /// Tries the failing runs of a row that differs only in its cure, and asks again for each limit that they refute.
@@ -71,38 +118,48 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         self.findings.breaks = self.search.findings().breaks.clone();
         for harm in Harm::all() {
             if limits.iter().all(|limit| limit.harm != harm) {
-                limits.extend(self.limit(harm, []));
+                limits.extend(self.first_limit(harm, []));
             }
         }
         limits.sort_by_key(|limit| limit.harm);
-        self.tighten(limits);
+        self.settle(limits);
     }
 
     /// Asks again for each limit whose harm a later run has done on its safe side.
-    fn tighten(&mut self, limits: &mut [HarmLimit]) {
+    pub(super) fn tighten(&mut self, limits: &mut [HarmLimit]) {
         for earlier in limits.iter_mut().rev() {
             let harm = earlier.harm;
             if self.search.disproves(&earlier.limit, &|property| Harm::of_property(property) == harm) {
-                match self.limit(harm, []) {
-                    Some(stricter) => *earlier = stricter,
-                    None => earlier.margin = None,
-                }
+                self.ask_again(earlier);
             }
+        }
+    }
+
+    fn ask_again(&mut self, earlier: &mut HarmLimit) {
+        match self.limit_of(Story::Harm(earlier.harm), [], earlier.is_attacked) {
+            Some(stricter) => *earlier = stricter,
+            None => earlier.margin = None,
         }
     }
 
     /// Asks for the margin of a harm; `None` if it is not done. `seeds` are tried if the search has not found it.
     pub fn limit(&mut self, harm: Harm, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
-        self.limit_of(&|property| Harm::of_property(property) == harm, seeds)
+        self.limit_of(Story::Harm(harm), seeds, true)
     }
 
     /// The margin from which two clients think that they hold the lock; `None` if they never do.
     pub fn two_holders(&mut self, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
-        self.limit_of(&is_two_holders, seeds)
+        self.limit_of(Story::TwoHolders, seeds, true)
     }
 
-    /// The wanted properties all do one harm.
-    fn limit_of(&mut self, is_wanted: Wanted<'_>, seeds: impl IntoIterator<Item = u64>) -> Option<HarmLimit> {
+    /// The properties of `story` all do one harm.
+    fn limit_of(
+        &mut self,
+        story: Story,
+        seeds: impl IntoIterator<Item = u64>,
+        is_attacked: bool,
+    ) -> Option<HarmLimit> {
+        let is_wanted: Wanted<'_> = &|property| story.is_about(property);
         if self.findings.has_fatal_run() || self.findings.first_crash.is_some() {
             return None;
         }
@@ -112,6 +169,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
             precision: Precision::TwoDigits,
             marks: &[],
             seeks_upper_limit: true,
+            is_attacked,
         };
         let runs = self.search.runs();
         let mut answer = self.answer(question)?;
@@ -131,7 +189,7 @@ impl<'r, 'a> RowSearch<'r, 'a> {
         margin.runs = self.search.runs() - runs;
         let harm = Harm::of_property(limit.property);
         let is_vouched_for = margin.safe.is_none() || answer.doubt.is_none();
-        Some(HarmLimit { margin: is_vouched_for.then_some(margin), found, harm, limit })
+        Some(HarmLimit { margin: is_vouched_for.then_some(margin), found, harm, limit, is_attacked })
     }
 
     /// `None` if fencepost itself has panicked, which makes the cell unclear.

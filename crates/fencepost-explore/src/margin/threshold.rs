@@ -154,6 +154,7 @@ impl<'r, 'a> Scale<'r, 'a> {
             precision: Precision::Within(self.options.resolution),
             marks: &[],
             seeks_upper_limit: true,
+            is_attacked: true,
         };
         let limit = self.search(least).0.answer(question)?.limit;
         Ok(limit.map(|limit| {

@@ -193,7 +193,8 @@ impl<'a> Search<'a> {
         let survey = self.survey(question.sizes)?;
         let tenures = self.tenures()?;
         let mut limit = narrow::limit(&mut self.runner, &tenures, &survey, question)?;
-        if let Some(sizes) = limit.as_ref().and_then(|limit| self.unsurveyed(limit, question.sizes)) {
+        let vouching = limit.as_ref().filter(|_| question.is_attacked);
+        if let Some(sizes) = vouching.and_then(|limit| self.unsurveyed(limit, question.sizes)) {
             let findings = self.runner.findings.clone();
             let further = self.enumerate(sizes)?;
             self.runner.findings = findings;

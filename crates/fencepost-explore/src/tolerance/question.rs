@@ -18,6 +18,8 @@ pub struct Question<'a> {
     pub marks: &'a [u64],
     /// Whether to look for a safe size above, if even the shortest crash does the harm.
     pub seeks_upper_limit: bool,
+    /// Whether drawn runs try to refute the limit. If not, it is only halved, and nobody may rely on its safe size.
+    pub is_attacked: bool,
 }
 
 pub struct Answer {

@@ -3,7 +3,7 @@
 use super::candidate::{Candidate, CandidateId, World};
 use super::claim::Upheld;
 use super::ends::{Class, Course};
-use super::faults::{DRAWN_AS, Faults, Origin, origin, resize, size_of};
+use super::faults::{DRAWN_AS, Faults, Origin, duration, origin, resize, size_of};
 use super::question::Wanted;
 use super::recipe::Recipe;
 use super::stage::{Cast, Stage};
@@ -38,7 +38,9 @@ pub(super) struct Outcome {
     pub longest_outage: Span,
     /// The longest time by which a holder's belief outlasted its lock.
     pub belief_overrun: Span,
-    /// The same for an accepted write.
+    /// The time from the end of the last fault until that holder lost its lock.
+    pub lost_after_faults: Span,
+    /// The longest time by which an accepted write outlasted its lock.
     pub write_overrun: Span,
     /// The longest time in which a holder that renews its lock got no renewal.
     pub unrenewed: Span,
@@ -297,6 +299,7 @@ impl<'a> Runner<'a> {
             is_lock_at_stake: false,
             longest_outage: Span::ZERO,
             belief_overrun: Span::ZERO,
+            lost_after_faults: Span::ZERO,
             write_overrun: Span::ZERO,
             unrenewed: Span::ZERO,
             courses: trial.courses,
@@ -313,6 +316,8 @@ impl<'a> Runner<'a> {
             let overruns = run.measures.as_ref().map(|it| it.overruns).unwrap_or_default();
             let length = |overrun: Option<Overrun>| overrun.map_or(Span::ZERO, |it| it.length);
             outcome.belief_overrun = outcome.belief_overrun.max(length(overruns.belief));
+            let lost_after = overruns.belief.map_or(Span::ZERO, |it| lost_after_faults(&plan, &run, it));
+            outcome.lost_after_faults = outcome.lost_after_faults.max(lost_after);
             outcome.unrenewed =
                 outcome.unrenewed.max(run.measures.as_ref().map_or(Span::ZERO, |it| it.longest_unrenewed));
             outcome.write_overrun = outcome.write_overrun.max(length(overruns.write));
@@ -391,4 +396,16 @@ impl<'a> Runner<'a> {
             self.faults.written.iter().find(|(origin, _)| !self.contested.contains(&Some(**origin)))?;
         Some(format!("in the search, the fault `{}` never struck while a rival waited", fault.kind.word()))
     }
+}
+
+/// The time between the end of the last fault that has a length and the loss of the lock behind this overrun.
+fn lost_after_faults(plan: &Plan, run: &RunResult, overrun: Overrun) -> Span {
+    let lost = overrun.at.since(Instant::START).saturating_sub(overrun.length);
+    let end_of = |(fault, outcome): (&PlannedFault, &FaultOutcome)| {
+        let FaultOutcome::Fired { at, .. } = outcome else { return None };
+        let (began, length) = (at.since(Instant::START), duration(&fault.what));
+        (length > Span::ZERO && began <= lost).then(|| began + length)
+    };
+    let last_end = plan.faults.iter().zip(&run.fault_outcomes).filter_map(end_of).max();
+    last_end.map_or(Span::ZERO, |end| lost.saturating_sub(end))
 }

@@ -2,7 +2,6 @@
 
 use super::{JobAnswer, RowAnswer};
 use crate::kind::JobKind;
-use crate::margins::limits::ColumnLimit;
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::mistake::MistakeResult;
@@ -22,6 +21,7 @@ enum Task {
     Operate,
     Widen(FaultFamily),
     ShortenOutage,
+    MakeSafe(FaultFamily),
 }
 
 impl JobAnswer {
@@ -58,6 +58,10 @@ impl JobAnswer {
                     let widening = widener.widening(family, restoring);
                     lock()[index].widenings.extend(widening);
                 }
+                Task::MakeSafe(family) => {
+                    let settings = widener.safe_settings(family);
+                    lock()[index].safe_settings.extend(settings);
+                }
                 Task::ShortenOutage => {
                     let shorter = widener.shorter_outage();
                     lock()[index].shorter_outage = shorter;
@@ -65,7 +69,10 @@ impl JobAnswer {
             }
             on_progress(done.fetch_add(1, Ordering::Relaxed) + 1, all.len() as u64);
         });
-        self.rows.iter_mut().for_each(|row| row.widenings.sort_by_key(|it| it.faults));
+        for row in &mut self.rows {
+            row.widenings.sort_by_key(|it| it.faults);
+            row.safe_settings.sort_by_key(|it| it.faults);
+        }
         let mut named = job.rows.iter().filter(|row| !row.lock.kind.is_real() && !self.is_halted(row));
         let mistaken = named.find_map(|row| Some((row, MistakeResult::stated_by(row)?)));
         self.mistake = mistaken.and_then(|(row, mistake)| MistakeResult::of(job.what_if, row, mistake));
@@ -97,17 +104,28 @@ impl JobAnswer {
 
 fn tasks(answer: &RowAnswer, kind: JobKind, wanted: Wanted) -> Vec<Task> {
     let mut tasks = Vec::from_iter(answer.limits.is_safe().then_some(Task::Mix));
+    if answer.cure_of.is_none() {
+        // No switch keeps a lease from ending while its holder is paused, or its clock is slow.
+        let families = [FaultFamily::Crash, FaultFamily::Partition, FaultFamily::Skew, FaultFamily::Other];
+        let red = answer
+            .two_holders
+            .iter()
+            .filter(|it| needs_fault(&it.tolerated) && families.contains(&it.faults));
+        tasks.extend(red.map(|it| Task::MakeSafe(it.faults)));
+    }
     if wanted < Wanted::Everything {
         return tasks;
     }
     // Without a check at the data, numbers that defeat each other would do harm in every run.
     tasks.extend((answer.contradictions.is_empty() || answer.limits.is_safe()).then_some(Task::Operate));
     if answer.cure_of.is_none() && answer.contradictions.is_empty() {
-        let needs_fault =
-            |it: &&ColumnLimit| matches!(&it.tolerated, Tolerated::Margin(margin) if margin.fault.is_some());
         let columns = answer.limits.of_data().filter(|it| it.faults != FaultFamily::Drift);
-        tasks.extend(columns.filter(needs_fault).map(|it| Task::Widen(it.faults)));
+        tasks.extend(columns.filter(|it| needs_fault(&it.tolerated)).map(|it| Task::Widen(it.faults)));
         tasks.extend((kind != JobKind::Tick).then_some(Task::ShortenOutage));
     }
     tasks
+}
+
+fn needs_fault(tolerated: &Tolerated) -> bool {
+    matches!(tolerated, Tolerated::Margin(margin) if margin.fault.is_some())
 }

@@ -21,6 +21,7 @@ use crate::operations::OperationResult;
 use crate::request::Request;
 use crate::rows::{JobRow, is_local};
 use crate::scenarios::faults::JobScenario;
+use crate::trials::safe_setting::SafeSetting;
 use crate::trials::widening::{ShorterOutage, Widening};
 use choice::{Choice, Objection};
 use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
@@ -99,8 +100,12 @@ pub struct RowAnswer {
     /// The margins from which a job is never done.
     #[serde(default)]
     pub skipped: Vec<FamilyMargin>,
+    /// `None` for a cure, and for a job file that is held against floors or an earlier run.
     #[serde(default)]
     pub facts: Option<LockFacts>,
+    /// The settings with which a fault no longer gives the lock two holders.
+    #[serde(default)]
+    pub safe_settings: Vec<SafeSetting>,
     /// The time after which a client no longer uses the answer to an acquire; `None` if the lock states none.
     #[serde(default)]
     pub request_timeout: Option<Span>,
@@ -147,13 +152,14 @@ impl JobAnswer {
             fixes: row.fixes.clone(),
             guarded_by: Fix::guarding(row),
             keys: job_file_keys(job, row),
-            limits: limits(job, row),
+            limits: LockLimits::of(&job.table, job.in_grid(row), row.kind()),
             two_holders: match with_two_holders.contains(&row.lock.name) {
                 true => FamilyMargin::of_two_holders(&job.table, job.in_grid(row)),
                 false => Vec::new(),
             },
             skipped: FamilyMargin::of_harm(&job.table, job.in_grid(row), Harm::Skipped),
-            facts: None,
+            facts: (row.cure_of.is_none() && !request.is_judged()).then(|| LockFacts::of_table(job, row)),
+            safe_settings: Vec::new(),
             request_timeout: span_of(&row.lock, "acquire-timeout")
                 .filter(|limit| *limit > Span::ZERO)
                 .or_else(|| request_timeout(job.what_if.catalogue, &row.lock)),
@@ -186,12 +192,17 @@ impl JobAnswer {
         }
     }
 
-    /// Measures each named lock itself.
-    pub(crate) fn add_facts(&mut self, job: &SearchedJob<'_>) {
-        let is_wanted = |row: &JobRow| row.cure_of.is_none();
-        let facts =
-            each_in_parallel(job.rows, job.threads, |row| is_wanted(row).then(|| LockFacts::of(job, row)));
-        self.rows.iter_mut().zip(facts).for_each(|(row, facts)| row.facts = facts);
+    /// Completes the table with the figures that have runs of their own.
+    pub(crate) fn add_outages_and_costs(&mut self, job: &SearchedJob<'_>) {
+        let rows = Vec::from_iter(job.rows.iter().zip(&self.rows));
+        let measured = each_in_parallel(&rows, job.threads, |(row, answer)| {
+            let facts = answer.facts.clone().map(|facts| facts.measured(job.what_if, row));
+            (facts, outage(job, row, &answer.limits))
+        });
+        for (row, (facts, outage)) in self.rows.iter_mut().zip(measured) {
+            row.facts = facts;
+            row.limits.outage = outage;
+        }
     }
 
     /// The rows that the user has named.
@@ -225,16 +236,15 @@ impl JobAnswer {
     }
 }
 
-fn limits(job: &SearchedJob<'_>, row: &JobRow) -> LockLimits {
-    let mut limits = LockLimits::of(&job.table, job.in_grid(row), row.kind());
-    // The clients of a tick do not wait, so their runs show only a part of an outage.
-    if row.kind() == JobKind::Tick && limits.outage != Some(Outage::Endless) {
-        let waiting =
-            JobRow { job: Job { workload: Some(JobKind::Repeatable.word()), ..row.job }, ..row.clone() };
-        let can_run = !row.lock.kind.is_real();
-        limits.outage = can_run.then(|| job.what_if.outage(&waiting, JobScenario::HolderDies)).flatten();
+/// The clients of a tick do not wait, so the table shows only a part of their outage. Clients that wait measure it.
+fn outage(job: &SearchedJob<'_>, row: &JobRow, limits: &LockLimits) -> Option<Outage> {
+    if row.kind() != JobKind::Tick || limits.outage == Some(Outage::Endless) {
+        return limits.outage;
     }
-    limits
+    let waiting =
+        JobRow { job: Job { workload: Some(JobKind::Repeatable.word()), ..row.job }, ..row.clone() };
+    let can_run = !row.lock.kind.is_real();
+    can_run.then(|| job.what_if.outage(&waiting, JobScenario::HolderDies)).flatten()
 }
 
 fn job_file_keys(job: &SearchedJob<'_>, row: &JobRow) -> Vec<String> {

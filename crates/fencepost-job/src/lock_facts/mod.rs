@@ -13,7 +13,7 @@ use crate::scenarios::faults::JobScenario;
 use crate::scenarios::lock_runs::lone_client;
 use fencepost_check::measure::Measures;
 use fencepost_explore::grid::{Harm, Outage};
-use fencepost_model::{Gate, Plan, Span};
+use fencepost_model::{Design, Gate, Plan, Span};
 use fencepost_scenario::parse;
 use fencepost_sweep::measure_guarded;
 use serde::{Deserialize, Serialize};
@@ -24,6 +24,12 @@ const ACQUIRES: u64 = 41;
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct LockFacts {
     pub servers: u64,
+    /// The number of servers that have to grant the lock. Zero in an answer that has not stored it.
+    #[serde(default)]
+    pub quorum: u64,
+    /// `None` if the lock does not state it.
+    #[serde(default)]
+    pub design: Option<Design>,
     pub tokens: Tokens,
     /// The longest outage after a holder's death; `None` if it was not measured.
     pub dead_holder: Option<Outage>,
@@ -56,17 +62,28 @@ pub struct AcquireCost {
 }
 
 impl LockFacts {
-    pub(crate) fn of(job: &SearchedJob<'_>, row: &JobRow) -> LockFacts {
-        let is_model = !row.lock.kind.is_real();
+    /// The facts that need no further runs.
+    pub(crate) fn of_table(job: &SearchedJob<'_>, row: &JobRow) -> LockFacts {
+        let (descriptor, settings) = (&row.lock.descriptor, &row.lock.settings);
         let mut cells = job.table.columns.iter().zip(&job.in_grid(row).cells);
         let death = cells.find(|(column, _)| column.scenario.id == JobScenario::HolderDies.word());
         LockFacts {
             servers: row.lock.server_count(),
+            quorum: (descriptor.quorum)(settings) as u64,
+            design: (descriptor.design)(settings),
             tokens: Tokens::of(job, row),
             dead_holder: death.and_then(|(_, cell)| cell.as_ref()?.outage),
-            server_loss: is_model.then(|| ServerLoss::of(job.what_if, row)).flatten(),
-            cost: is_model.then(|| AcquireCost::of(job.what_if, row)).flatten(),
+            server_loss: None,
+            cost: None,
         }
+    }
+
+    /// Adds the loss of a server and the cost, unless the lock is a real system.
+    pub(crate) fn measured(self, what_if: WhatIf<'_>, row: &JobRow) -> LockFacts {
+        if row.lock.kind.is_real() {
+            return self;
+        }
+        LockFacts { server_loss: ServerLoss::of(what_if, row), cost: AcquireCost::of(what_if, row), ..self }
     }
 }
 

@@ -227,6 +227,7 @@ impl<'a> Study<'a> {
                 precision: Precision::Within(resolution),
                 marks: &marks,
                 seeks_upper_limit: false,
+                is_attacked: true,
             };
             let mut limit = search.answer(question(resolution))?.limit;
             // Harm within the calculated tolerance needs a finer resolution.

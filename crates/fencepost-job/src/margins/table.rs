@@ -8,12 +8,12 @@ use fencepost_explore::grid::{
     Cell, Column, FaultFamily, Grid, GridLock, GridSearchOptions, GridTable, RunHarms, WorstRuns, search_rows,
 };
 use fencepost_model::Plan;
-use fencepost_sweep::store::{Finished, Store, StoredSweep};
+use fencepost_sweep::store::{Finished, Head, Store, StoredRow, StoredSearch, StoredSweep};
 use fencepost_sweep::{
     Catalogue, PlanMonitor, Refused, RunEvent, Selection, StopFlag, SweepOptions, sweep_and_store,
 };
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 /// Where and how the runs of a job are made.
 #[derive(Clone, Copy)]
@@ -37,7 +37,7 @@ impl Workbench<'_> {
     }
 }
 
-/// A job whose grid is complete.
+/// A job with its grid.
 pub struct SearchedJob<'a> {
     pub what_if: WhatIf<'a>,
     pub rows: &'a [JobRow],
@@ -47,16 +47,33 @@ pub struct SearchedJob<'a> {
     pub threads: usize,
 }
 
-impl<'a> SearchedJob<'a> {
-    /// The rows named in `with_two_holders` get that margin too. `on_search` gets the numbers of finished searches and of all.
-    pub fn search(
-        rows: &'a [JobRow],
-        with_two_holders: &[String],
-        bench: Workbench<'a>,
-        watched: &'a Catalogue,
-        on_run: &dyn Fn(&RunEvent),
-        on_search: &(dyn Fn(u64, u64) + Sync),
-    ) -> Result<SearchedJob<'a>, Refused> {
+/// The rows, by their names, whose search differs from that of `run --grid`.
+pub struct WantedMargins {
+    /// They also get the margin from which two clients hold the lock.
+    pub with_two_holders: Vec<String>,
+    /// They get only the margins that the answer prints.
+    pub brief: Vec<String>,
+}
+
+pub enum TableEvent<'e, 'a> {
+    RandomRuns(&'e RunEvent),
+    Searches {
+        done: u64,
+        of: u64,
+    },
+    /// Further cells are final. The function builds the job as far as it is searched.
+    Cells(&'e dyn Fn() -> SearchedJob<'a>),
+}
+
+/// The random runs of a job. Its rows get their searches one by one.
+struct SweptJob {
+    head: Head,
+    rows: Vec<StoredRow>,
+    harms: Vec<RunHarms>,
+}
+
+impl SweptJob {
+    fn run(bench: Workbench<'_>, on_run: &dyn Fn(&RunEvent)) -> Result<SweptJob, Refused> {
         let Workbench { catalogue, selection, options, stop, store, .. } = bench;
         let mut not_repeated = Vec::new();
         let summary = sweep_and_store(catalogue, selection, options, stop, Some(store), &mut |event| {
@@ -65,26 +82,63 @@ impl<'a> SearchedJob<'a> {
             }
             on_run(event);
         });
-        let mut search = GridSearchOptions::new(options.threads(), options.runtime);
-        search.monitor = watched.plan_monitor();
-        search.with_two_holders = with_two_holders;
-        let worst = search_rows(catalogue, selection, search, stop, Some(store), on_search)?;
-
-        let mut stored = StoredSweep::open(&store.dir)?;
+        let stored = StoredSweep::open(&store.dir)?;
         let mut harms = vec![RunHarms::default(); stored.head.rows.len()];
-        let counted = stored.count_runs_with(&mut |row, run| harms[row].add(run))?;
+        let rows = stored.count_runs_with(&mut |row, run| harms[row].add(run))?.rows;
+        let mut head = stored.head;
         // The store is still open, but a run that did not repeat already has to make its cell unclear.
-        stored.head.finished = Some(Finished {
+        head.finished = Some(Finished {
             runs: summary.runs,
             repeated: summary.repeated,
             not_repeated,
             stopped: stop.is_raised(),
             exit: summary.exit,
         });
-        let grid = Grid::of(&stored.head, &counted.rows, harms);
-        let table = grid.main_table().expect("a job has scenarios").clone();
+        Ok(SweptJob { head, rows, harms })
+    }
+
+    fn table(&self) -> GridTable {
+        let grid = Grid::of(&self.head, &self.rows, self.harms.clone());
+        grid.main_table().expect("a job has scenarios").clone()
+    }
+}
+
+impl<'a> SearchedJob<'a> {
+    /// Reports the random runs, the number of finished searches, and the table each time that it has further cells.
+    pub fn search(
+        rows: &'a [JobRow],
+        margins: &WantedMargins,
+        bench: Workbench<'a>,
+        watched: &'a Catalogue,
+        on_event: &(dyn Fn(TableEvent<'_, 'a>) + Sync),
+    ) -> Result<SearchedJob<'a>, Refused> {
+        let Workbench { catalogue, selection, options, stop, store, .. } = bench;
+        let swept = Mutex::new(SweptJob::run(bench, &|event| on_event(TableEvent::RandomRuns(event)))?);
+        let lock = || swept.lock().expect("no thread panics while it adds a search");
         let what_if = WhatIf { catalogue: watched, runtime: options.runtime, stop };
-        Ok(SearchedJob { what_if, rows, table, worst, threads: options.threads() })
+        let job_of = |swept: &SweptJob, worst| SearchedJob {
+            what_if,
+            rows,
+            table: swept.table(),
+            worst,
+            threads: options.threads(),
+        };
+        let report = |swept: &SweptJob| on_event(TableEvent::Cells(&|| job_of(swept, BTreeMap::new())));
+        let on_row = |row: usize, search: &StoredSearch| {
+            let mut swept = lock();
+            swept.rows[row].search = Some(search.clone());
+            report(&swept);
+        };
+        report(&lock());
+
+        let mut search = GridSearchOptions::new(options.threads(), options.runtime);
+        search.monitor = watched.plan_monitor();
+        search.with_two_holders = &margins.with_two_holders;
+        search.brief = &margins.brief;
+        search.on_row = &on_row;
+        let on_progress = |done, of| on_event(TableEvent::Searches { done, of });
+        let worst = search_rows(catalogue, selection, search, stop, Some(store), &on_progress)?;
+        Ok(job_of(&lock(), worst))
     }
 
     pub(crate) fn in_grid(&self, row: &JobRow) -> &GridLock {

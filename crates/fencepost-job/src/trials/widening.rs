@@ -108,16 +108,17 @@ impl Widener<'_> {
         is_promising: impl Fn(&RunResult) -> bool,
         search: impl Fn(&JobRow) -> Option<T>,
     ) -> Option<T> {
+        let promising = changes.into_iter().filter(|changed| self.helps(changed, worst, &is_promising));
+        let mut promising = promising.take(MOST_SEARCHES);
+        promising.find_map(|changed| search(&changed).filter(|_| self.job.what_if.works(&changed)))
+    }
+
+    /// Whether a change is consistent, and makes this one run go well.
+    pub(super) fn helps(&self, changed: &JobRow, plan: &Plan, is_good: impl Fn(&RunResult) -> bool) -> bool {
         let what_if = self.job.what_if;
-        let helps_worst_run = |changed: &JobRow| {
-            !what_if.stop.is_raised()
-                && contradictions(&changed.job, what_if.catalogue, &changed.lock).is_empty()
-                && what_if
-                    .repeat(changed, worst)
-                    .is_some_and(|run| run.end == EndOfRun::Complete && is_promising(&run))
-        };
-        let mut promising = changes.into_iter().filter(helps_worst_run).take(MOST_SEARCHES);
-        promising.find_map(|changed| search(&changed).filter(|_| what_if.works(&changed)))
+        !what_if.stop.is_raised()
+            && contradictions(&changed.job, what_if.catalogue, &changed.lock).is_empty()
+            && what_if.repeat(changed, plan).is_some_and(|run| run.end == EndOfRun::Complete && is_good(&run))
     }
 
     /// A lock that gives up a dead holder sooner may give up a paused one sooner too.

@@ -11,7 +11,7 @@ use fencepost_sweep::store::{OtherFault, StoredMargin};
 pub(super) const LEGEND: [(&str, &str); 6] = [
     ("over", "a larger fault does the harm above; at this size the search finds none"),
     ("under", "it breaks if the crashed machine is back sooner"),
-    (SEEN_AT, STILL_MOVING),
+    (SEEN_AT, NO_SAFE_SIZE),
     (ANY_SIZE, "no size of the fault was found to be safe"),
     (NO_FAULT, "it breaks without a fault too"),
     (NOT_KNOWN, "the margin could not be measured"),
@@ -25,6 +25,9 @@ const SEEN_AT: &str = "seen at";
 
 /// The meaning of the size of an approximate margin.
 pub(crate) const STILL_MOVING: &str = "a run did the harm at this size, and no size is known to be safe: the search was still finding others when it ended";
+
+const NO_SAFE_SIZE: &str = "a run did the harm at this size, and no size is known to be safe: the search was still finding \
+    others when it ended, or it has left out a margin that the terminal does not show. `--out` searches those too";
 
 pub(super) const OUTAGE: (&str, &str) =
     ("outage", "the longest time in which a healthy client asked and nobody got it");
@@ -141,6 +144,24 @@ pub(crate) fn cell(result: Option<&Tolerated>) -> (String, Tone) {
     (result.map_or("no target".to_owned(), tolerated), tone)
 }
 
+/// Names the locks whose margins read differently, although the search cannot tell them apart. `None` if there are none.
+pub(crate) fn tie(margins: &[(&str, &StoredMargin)]) -> Option<String> {
+    let is_tied = |(_, margin): &&(&str, &StoredMargin)| {
+        let alike = Vec::from_iter(margins.iter().filter(|(_, other)| are_alike(margin, other)));
+        alike.iter().any(|(_, one)| alike.iter().any(|(_, other)| plain(one) != plain(other)))
+    };
+    let names = Vec::from_iter(margins.iter().filter(is_tied).map(|(name, _)| name));
+    (!names.is_empty())
+        .then(|| format!("no ranking for {}: a tenth is within the search's precision", list(names)))
+}
+
+/// Whether two margins of one kind differ by at most a tenth, which is the largest step between two digits.
+pub(crate) fn are_alike(one: &StoredMargin, other: &StoredMargin) -> bool {
+    let kind = |it: &StoredMargin| (it.fault.clone(), it.times, it.safe < it.breaks, it.approximate);
+    let [size, other_size] = [one, other].map(|it| it.safe.unwrap_or(0));
+    kind(one) == kind(other) && size.abs_diff(other_size) <= size.min(other_size) / 10
+}
+
 /// Says how often the fault has to strike at the margin; `None` if once is enough.
 pub(super) fn times(cell: &Cell) -> Option<String> {
     let (margin, _) = cell.worst_margin().filter(|(margin, _)| margin.times > 1)?;
@@ -190,6 +211,20 @@ pub(crate) fn lines(column: &Column, cell: Option<&Cell>) -> impl Iterator<Item 
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_margins_that_differ_by_less_than_the_precision_get_a_word_against_ranking() {
+        let pause = |millis| {
+            let mut margin = StoredMargin::default();
+            margin.fault = Some("pause".to_owned());
+            margin.safe = Some(Span::from_millis(millis).0);
+            margin.breaks = Some(Span::from_millis(millis + 100).0);
+            margin
+        };
+        let [small, near, far] = [8_300, 8_500, 20_000].map(pause);
+        assert!(tie(&[("a", &small), ("b", &far), ("c", &near)]).is_some_and(|it| it.contains(" a and c:")));
+        assert_eq!(tie(&[("a", &small), ("b", &far), ("c", &small)]), None);
+    }
 
     #[test]
     fn a_moving_margin_gives_only_its_run_and_names_the_other_fault() {

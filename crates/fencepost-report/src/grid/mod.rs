@@ -14,5 +14,5 @@ pub(crate) mod words;
 
 pub use json::json_line;
 pub use markdown::markdown;
-pub(crate) use terminal::{lock_columns, short_terminal};
+pub(crate) use terminal::{TableLine, lock_columns, short_terminal, style};
 pub use terminal::{next_command, terminal};

@@ -70,10 +70,7 @@ fn is_longer(stall: Option<Outage>, in_table: Option<Outage>) -> bool {
 }
 
 fn begins_sooner(other: &OtherHarm<'_>, cell: &ShortCell<'_>) -> bool {
-    let (Some((own, _)), Some((of_data, _))) = (other.margin, cell.margin) else { return false };
-    let sizes = own.safe.zip(of_data.safe).filter(|_| own.times == of_data.times);
-    let is_close = sizes.is_some_and(|(own, of_data)| own.abs_diff(of_data) <= of_data / 10);
-    own.rank() < of_data.rank() && !is_close
+    other.margin.zip(cell.margin).is_some_and(|((own, _), (of_data, _))| own.begins_before(of_data))
 }
 
 fn label(other: &OtherHarm<'_>) -> Label {

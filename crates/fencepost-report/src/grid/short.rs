@@ -17,6 +17,8 @@ use fencepost_sweep::store::StoredMargin;
 pub(crate) const QUESTION: &str = "Which faults can damage the data?";
 pub(crate) const OUTAGE: &str = "outage";
 pub(crate) const AT_RISK: &str = "at risk";
+/// The text of a cell whose search is still running.
+pub(crate) const PENDING: &str = "…";
 
 fencepost_model::named! {
     /// The answer to the question of the short grid.
@@ -40,6 +42,8 @@ pub(crate) struct ShortCell<'a> {
     pub damage: Damage,
     /// The cell of the full grid in which the data has its smallest margin; `None` if it was not damaged.
     pub worst: Option<&'a Cell>,
+    /// The run that shows the harm of a red cell, as `fencepost replay` accepts it.
+    pub case: Option<String>,
     /// `None` if the data was not damaged, or a smaller margin is not ruled out.
     pub margin: Option<&'a Margin>,
     pub others: Vec<OtherHarm<'a>>,
@@ -64,6 +68,13 @@ pub(crate) struct ShortGrid<'a> {
     pub outages: Vec<Option<Outage>>,
     /// Each column has one cell for each lock.
     pub columns: Vec<(FaultFamily, Vec<ShortCell<'a>>)>,
+    /// Whether an outage that is not known will still be measured.
+    is_running: bool,
+}
+
+/// Whether the search has finished all cells of a lock in these families.
+pub(crate) fn is_searched(table: &GridTable, lock: &GridLock, families: &[FaultFamily]) -> bool {
+    families.iter().flat_map(|family| table.family(lock, *family)).all(|(_, cell)| cell.searched.is_some())
 }
 
 impl<'a> ShortGrid<'a> {
@@ -87,20 +98,21 @@ impl<'a> ShortGrid<'a> {
         columns.retain(|(family, cells)| is_news(*family, cells));
         let labels = table.locks.iter().map(|lock| lock.name.clone()).collect();
         let outages = table.locks.iter().map(|lock| table.longest_outage(lock)?.1.outage).collect();
-        ShortGrid { locks: &table.locks, labels, outages, columns }
+        ShortGrid { locks: &table.locks, labels, outages, columns, is_running: false }
     }
 
     /// Replaces the cells by these margins of another harm, of which each lock has a list.
     pub fn show(&mut self, margins: &[&[FamilyMargin]]) {
         let column = |family: FaultFamily| {
             let cell = |all: &&[FamilyMargin]| {
-                let (text, tone) =
-                    margin::cell(all.iter().find(|it| it.faults == family).map(|it| &it.tolerated));
+                let found = all.iter().find(|it| it.faults == family);
+                let (text, tone) = margin::cell(found.map(|it| &it.tolerated));
                 ShortCell {
                     text,
                     tone,
                     damage: Damage::Unknown,
                     worst: None,
+                    case: found.map(|it| it.case.clone()).filter(|case| !case.is_empty()),
                     margin: None,
                     others: Vec::new(),
                     survived: None,
@@ -113,8 +125,30 @@ impl<'a> ShortGrid<'a> {
         self.columns.retain(|(family, cells)| is_news(*family, cells));
     }
 
+    /// Empties each cell that may still change. A column that is shown only for a harm waits until it has one.
+    pub fn hide_unfinished(&mut self, table: &GridTable) {
+        self.is_running = true;
+        for (family, cells) in &mut self.columns {
+            let unfinished =
+                cells.iter_mut().zip(&table.locks).filter(|(_, lock)| !is_searched(table, lock, &[*family]));
+            for (cell, _) in unfinished {
+                PENDING.clone_into(&mut cell.text);
+                cell.tone = Tone::Neutral;
+            }
+        }
+        self.columns.retain(|(family, cells)| is_news(*family, cells));
+        for (outage, lock) in self.outages.iter_mut().zip(&table.locks) {
+            let mut at_clients =
+                table.columns.iter().zip(&lock.cells).filter(|(it, _)| !it.scenario.hits_servers);
+            outage.take_if(|_| {
+                at_clients.any(|(_, cell)| cell.as_ref().is_some_and(|it| it.searched.is_none()))
+            });
+        }
+    }
+
     pub fn outage_text(&self, row: usize) -> String {
-        self.outages[row].map_or("-".to_owned(), |outage| outage.to_string())
+        let unknown = if self.is_running { PENDING } else { "-" };
+        self.outages[row].map_or(unknown.to_owned(), |outage| outage.to_string())
     }
 
     /// Says what the failing runs of each column show. Locks are named if their causes differ.
@@ -141,7 +175,8 @@ impl<'a> ShortGrid<'a> {
 
 /// Two columns are left out if they are safe for every lock.
 fn is_news(family: FaultFamily, cells: &[ShortCell<'_>]) -> bool {
-    !matches!(family, FaultFamily::None | FaultFamily::Drift) || cells.iter().any(|it| it.tone != Tone::Good)
+    let is_not_safe = |cell: &ShortCell<'_>| cell.tone != Tone::Good && cell.text != PENDING;
+    !matches!(family, FaultFamily::None | FaultFamily::Drift) || cells.iter().any(is_not_safe)
 }
 
 /// `None` if the cell has no margin, or breaks without its fault too.
@@ -179,6 +214,7 @@ fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) ->
             tone: Tone::Bad,
             damage: Damage::Done,
             worst: Some(worst),
+            case: worst.failure(Harm::Data).map(|it| it.case.clone()),
             margin,
             others,
             survived,
@@ -199,5 +235,5 @@ fn short_cell<'a>(lock: &'a GridLock, family: FaultFamily, columns: &[usize]) ->
     };
     let damage = if tone == Tone::Neutral { Damage::Unknown } else { Damage::RuledOut };
     let survived = (damage == Damage::RuledOut).then(|| cells.iter().map(|cell| cell.all_runs()).sum());
-    ShortCell { text: text.to_owned(), tone, damage, worst: None, margin: None, others, survived }
+    ShortCell { text: text.to_owned(), tone, damage, worst: None, case: None, margin: None, others, survived }
 }

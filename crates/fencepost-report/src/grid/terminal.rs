@@ -97,27 +97,48 @@ pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
     draw(&block)
 }
 
-/// Draws a table with a column for each lock. Columns that do not fit into `width` continue below.
-pub(crate) fn lock_columns(labels: &[String], locks: &[Vec<(String, Tone)>], width: usize) -> String {
-    let mut block = vec![Vec::from_iter(labels.iter().map(|label| vec![(label.clone(), Style::new())]))];
-    let mut text = String::new();
-    for cells in locks {
-        let styled = |(row, (word, tone)): (usize, &(String, Tone))| match (row, tone) {
-            (0, _) => vec![(word.clone(), HEAD)],
-            (_, Tone::Neutral) => vec![(word.clone(), Style::new())],
-            _ => vec![(word.clone(), style(*tone))],
-        };
-        let column = Vec::from_iter(cells.iter().enumerate().map(styled));
-        if needed(block.iter().chain([&column])) > width && block.len() > 1 {
-            text += &draw(&block);
-            block.truncate(1);
-        }
-        block.push(column);
-    }
-    (text + &draw(&block)).trim_start_matches('\n').to_owned()
+/// A line of a table with a column for each lock.
+pub(crate) enum TableLine {
+    /// A label, and a painted cell for each lock.
+    Cells((String, Style), Vec<(String, Style)>),
+    /// Painted text, which does not count for the widths of the columns.
+    Text(String),
 }
 
-const fn style(tone: Tone) -> Style {
+/// Draws a table with a column for each lock. Columns that do not fit into `width` continue below.
+pub(crate) fn lock_columns(lines: &[TableLine], width: usize) -> String {
+    let rows = lines.iter().filter_map(|line| match line {
+        TableLine::Cells(label, cells) => Some(Vec::from_iter([label].into_iter().chain(cells))),
+        TableLine::Text(_) => None,
+    });
+    let rows = Vec::from_iter(rows);
+    let width_of =
+        |column: usize| rows.iter().map(|row| row[column].0.chars().count() + GAP).max().unwrap_or(0);
+    let widths = Vec::from_iter((0..rows[0].len()).map(width_of));
+    let mut blocks = vec![vec![0]];
+    for column in 1..widths.len() {
+        let last = blocks.last_mut().expect("there is a first block");
+        let needed = last.iter().map(|it| widths[*it]).sum::<usize>() + widths[column] - GAP;
+        match needed > width && last.len() > 1 {
+            true => blocks.push(vec![0, column]),
+            false => last.push(column),
+        }
+    }
+    let draw_line = |line: &TableLine, block: &[usize]| match line {
+        TableLine::Text(text) => format!("{text}\n"),
+        TableLine::Cells(label, cells) => {
+            let padded = |column: &usize| {
+                let (text, style) = if *column == 0 { label } else { &cells[column - 1] };
+                paint(*style, text) + &" ".repeat(widths[*column] - text.chars().count())
+            };
+            format!("{}\n", String::from_iter(block.iter().map(padded)).trim_end())
+        }
+    };
+    let draw_block = |block: &Vec<usize>| String::from_iter(lines.iter().map(|line| draw_line(line, block)));
+    Vec::from_iter(blocks.iter().map(draw_block)).join("\n")
+}
+
+pub(crate) const fn style(tone: Tone) -> Style {
     match tone {
         Tone::Good => GOOD,
         Tone::Bad => BAD,

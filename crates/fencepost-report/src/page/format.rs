@@ -71,6 +71,11 @@ pub fn yes_or_no(word: &str) -> Markup {
     html! { span class=(class) { (word) } }
 }
 
+/// A heading that links to itself, so that an address can name it.
+pub fn heading(id: &str, text: &str) -> Markup {
+    html! { h3 id=(id) { a.address href={ "#" (id) } { (text) } } }
+}
+
 /// Headings of table columns.
 pub fn headings(names: &[&str]) -> Markup {
     html! { @for name in names { th scope="col" { (name) } } }

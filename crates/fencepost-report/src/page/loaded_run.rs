@@ -8,9 +8,9 @@ use fencepost_job::JobAnswer;
 use fencepost_job::guard::GuardResult;
 use fencepost_sweep::store::{
     CaseHead, Comparison, Head, LANES_FILE, MissingRuns, STORY_FILE, ScenarioHead, StoredRow, StoredRun,
-    StoredSweep,
+    StoredSweep, story_name,
 };
-use fencepost_sweep::{CrowdSeries, Refused, RowStatus, Summary};
+use fencepost_sweep::{CrowdSeries, Refused, RowStatus, Story, Summary};
 use std::fs;
 use std::path::PathBuf;
 
@@ -108,6 +108,14 @@ impl LoadedRun {
         fs::read_to_string(self.folder(scenario, variant, seed)?.join(STORY_FILE)).ok().or_else(lanes)
     }
 
+    /// The story of the search that is not its worst, as HTML.
+    pub(super) fn further_story(&self, scenario: &str, variant: &str, story: Story) -> Option<String> {
+        let name = story_name(scenario, variant, Some(story));
+        let (folder, _) = self.stories.iter().find(|(folder, _)| folder.ends_with(&name))?;
+        fs::read_to_string(folder.join(STORY_FILE)).ok()
+    }
+
+    /// Of the stories of a variant, the worst has the shortest name, and so comes first.
     fn folder(&self, scenario: &str, variant: &str, seed: Option<u64>) -> Option<&PathBuf> {
         let is_wanted = |case: &CaseHead| {
             case.scenario == scenario && case.variant == variant && seed.is_none_or(|seed| case.seed == seed)

@@ -29,7 +29,7 @@ mod tests;
 pub use data_sheets::DataSheets;
 pub use decision::decision;
 pub use loaded_run::LoadedRun;
-pub use short_answer::{Verdict, after_table, answer_line, job_table, short_answer, story_command};
+pub use short_answer::{Verdict, answer_line, short_answer, story_command, table_so_far, whole_answer};
 pub use summary::{job_summary, summary};
 
 use crate::figures::{self, RowFigures};
@@ -149,7 +149,7 @@ pub fn page(loaded: &LoadedRun, sheets: &DataSheets, against: Option<&LoadedRun>
                     @let is_unexpected = *anchor == "unexpected" && !loaded.unexpected().is_empty();
                     details.section open[index < section::OPEN || is_unexpected || *anchor == "against"] {
                         summary { h2 { (title) } }
-                        div id=(anchor) { (body) }
+                        div id=(anchor) { a.address.note href={ "#" (anchor) } { "Link to this section" } (body) }
                     }
                 }
             }

@@ -7,6 +7,9 @@ use fencepost_job::{Fix, JobKind};
 /// The line of a recipe's file below which its text is printed.
 const FIRST_LINE: &str = "# printed from here\n";
 
+/// The module `interfaces`, which explains the types that the recipes name.
+pub(crate) const INTERFACES: &str = include_str!("interfaces.py");
+
 fencepost_model::named! {
     /// The place of the protected data.
     #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,6 +41,12 @@ impl RecipeFor<'_> {
         let (_, printed) = self.file(store)?.split_once(FIRST_LINE).expect("each recipe has this line");
         let conditions = conditions::of(self.fix, printed).into_iter().map(|it| format!("# {it}\n"));
         Some(String::from_iter(conditions) + printed)
+    }
+
+    /// The lines that make the code for this store a whole module, beside [`INTERFACES`].
+    pub(crate) fn imports(self, store: DataStore) -> &'static str {
+        let (head, _) = self.file(store).and_then(|file| file.split_once(FIRST_LINE)).unwrap_or_default();
+        head.rsplit("\"\"\"").next().unwrap_or_default().trim_start()
     }
 
     /// The code for each store in which the data can be. The lock's own database comes first.

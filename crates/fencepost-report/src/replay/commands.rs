@@ -1,7 +1,6 @@
 //! Lists the commands of real clients that led to a violation, in the order in which they reached the servers.
 
 use super::focus::Focus;
-use super::headline::most_severe;
 use super::mark::LONG_DELAY;
 use super::recorded_run::RecordedRun;
 use crate::formatting::counted;
@@ -74,7 +73,7 @@ fn period(run: &RecordedRun<'_>) -> (Instant, Instant) {
     let focus = Focus::of(run, 0);
     let (from, until) =
         (if focus.tenures.is_empty() { Instant::START } else { focus.window.0 }, focus.window.1);
-    let (from, until) = match most_severe(run.judgement).map(|(_, it)| (&it.evidence, it.at)) {
+    let (from, until) = match run.main_violation().map(|(_, it)| (&it.evidence, it.at)) {
         Some((Evidence::Caller { since, .. }, at)) => (from.min(*since), at),
         Some((_, at)) => (from, at),
         None => (from, until),

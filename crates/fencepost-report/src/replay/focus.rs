@@ -2,7 +2,6 @@
 //! violation come first.
 
 use super::fault_events::{FaultEvent, fault_events};
-use super::headline::most_severe;
 use super::late_requests::{LateRequest, late_requests};
 use super::mark::Lane;
 use super::proof::Proof;
@@ -54,7 +53,7 @@ impl Focus {
         let periods = &timeline.tenures;
         let violations =
             run.judgement.properties.iter().filter_map(|report| report.verdict.violations().first());
-        let worst = most_severe(run.judgement);
+        let worst = run.main_violation();
         let violations: Vec<&Violation> = worst.map(|it| it.1).into_iter().chain(violations).collect();
         let is_about_servers = worst.is_some_and(|(_, it)| is_about_servers(&it.evidence));
         let needed =
@@ -217,7 +216,7 @@ fn first_acquire(history: &[Event], tenures: &[TenureId]) -> Option<Instant> {
 /// The verdicts without the violations that need other tenures than the worst one does.
 pub(super) fn about_the_worst(run: &RecordedRun<'_>) -> Judgement {
     let mut judgement = run.judgement.clone();
-    let Some((_, worst)) = most_severe(run.judgement) else { return judgement };
+    let Some((_, worst)) = run.main_violation() else { return judgement };
     let periods = Timeline::of(run.roster, run.history).tenures;
     let shown = related_tenures(worst, &periods);
     judgement.properties.retain_mut(|report| {

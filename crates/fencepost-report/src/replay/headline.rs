@@ -13,9 +13,20 @@ const BY_SEVERITY: [&str; 5] = [
 
 /// Returns the first violation of the most severe kind, with its property.
 pub(super) fn most_severe(judgement: &Judgement) -> Option<(&'static str, &Violation)> {
+    most_severe_of(judgement, |_| true)
+}
+
+/// Like [`most_severe`], among the wanted properties.
+pub(super) fn most_severe_of(
+    judgement: &Judgement,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Option<(&'static str, &Violation)> {
     let rank =
         |property: &str| BY_SEVERITY.iter().position(|known| *known == property).unwrap_or(BY_SEVERITY.len());
-    let broken = judgement.properties.iter().filter(|report| report.verdict.is_violated());
+    let broken = judgement
+        .properties
+        .iter()
+        .filter(|report| report.verdict.is_violated() && is_wanted(report.property));
     let worst = broken.min_by_key(|report| rank(report.property))?;
     Some((worst.property, worst.verdict.violations().first()?))
 }

@@ -23,7 +23,16 @@ impl HistoryDiagram<'_> {
     fn recorded(&self) -> RecordedRun<'_> {
         let HistoryDiagram { roster, judgement, history, positions, captions, .. } = *self;
         let imported = Some(ImportedTexts { positions, captions });
-        RecordedRun { plan: None, faults: &[], fault_roles: &[], roster, judgement, history, imported }
+        RecordedRun {
+            plan: None,
+            faults: &[],
+            fault_roles: &[],
+            roster,
+            judgement,
+            history,
+            story: None,
+            imported,
+        }
     }
 
     /// Draws the diagram as text. It may exceed `width` if there is no room for two owners.

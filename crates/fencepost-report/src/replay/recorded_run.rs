@@ -1,11 +1,12 @@
 //! The data from which a run's diagrams and descriptions are made.
 
+use super::headline::{most_severe, most_severe_of};
 use crate::formatting::short_name;
 use fencepost_model::{
     Event, EventKind, Instant, Judgement, MachineId, Plan, PlannedFault, ProcessId, ProcessRole, Roster,
     Site, Verdict, Violation, WorldEvent,
 };
-use fencepost_sweep::{FaultRole, Replayed};
+use fencepost_sweep::{FaultRole, Replayed, Story};
 use std::collections::BTreeMap;
 
 /// A run, or part of a history that was recorded elsewhere.
@@ -19,6 +20,8 @@ pub(crate) struct RecordedRun<'a> {
     pub roster: &'a Roster,
     pub judgement: &'a Judgement,
     pub history: &'a [Event],
+    /// The harm that the run was asked for; `None` if it was named by its seed.
+    pub story: Option<Story>,
     /// Extra texts for an imported history; `None` for a simulated run.
     pub imported: Option<ImportedTexts<'a>>,
 }
@@ -43,8 +46,15 @@ impl<'a> RecordedRun<'a> {
             roster: &result.roster,
             judgement: &result.judgement,
             history: &result.history,
+            story: Story::of_case(&replayed.called),
             imported: None,
         }
+    }
+
+    /// The violation that pictures and steppers are about: the most severe one of the story, or else of the run.
+    pub fn main_violation(self) -> Option<(&'static str, &'a Violation)> {
+        let of_story = self.story.and_then(|story| most_severe_of(self.judgement, |it| story.is_about(it)));
+        of_story.or_else(|| most_severe(self.judgement))
     }
 
     /// All violations, each with the name of its property.

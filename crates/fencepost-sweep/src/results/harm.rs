@@ -112,6 +112,15 @@ impl Story {
         Harm::of(word).map(Story::Harm).or(others.into_iter().find(|it| it.word() == word))
     }
 
+    /// Whether a violation of this property is the one that the story is about.
+    pub fn is_about(self, property: &str) -> bool {
+        match self {
+            Story::Harm(harm) => Harm::of_property(property) == harm,
+            Story::Margin => true,
+            Story::TwoHolders => is_two_holders(property),
+        }
+    }
+
     pub const fn word(self) -> &'static str {
         match self {
             Story::Harm(harm) => harm.word(),

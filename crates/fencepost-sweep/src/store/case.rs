@@ -2,14 +2,14 @@
 //! to examine it.
 
 use super::files::{CaseHead, STORE_FORMAT, StoredViolation, case_folder};
-use super::read::{CASE_FILE, CASES};
+use super::read::{CASE_FILE, CASES, case_head};
 use super::searches::STORIES;
 use super::write::{Store, json};
-use crate::{Refused, Replayed};
+use crate::{Harm, Refused, Replayed, Story};
 use fencepost_check::Rules;
 use fencepost_check::export;
 use fencepost_model::Descriptor;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 /// The file with the plan of a case, which is all that is needed to run it.
@@ -30,15 +30,17 @@ impl Store {
         self.store_folder(CASES, &name, self.files(replayed, descriptor))
     }
 
-    /// Stores the run in which the grid's search found the worst violation of a variant.
+    /// Stores a run of the grid's search. `story` is `None` for the worst violation of a variant.
     #[doc(hidden)]
-    pub fn store_story(&self, replayed: &Replayed, descriptor: &Descriptor) -> Result<(), Refused> {
+    pub fn store_story(
+        &self,
+        replayed: &Replayed,
+        descriptor: &Descriptor,
+        story: Option<Story>,
+    ) -> Result<(), Refused> {
         let case = &replayed.plan.case;
-        self.store_folder(
-            STORIES,
-            &format!("{}.{}", case.scenario, case.variant),
-            self.files(replayed, descriptor),
-        )
+        let name = story_name(&case.scenario, &case.variant, story);
+        self.store_folder(STORIES, &name, self.files(replayed, descriptor))
     }
 
     fn store_folder(&self, parent: &str, name: &str, files: Vec<(&str, Vec<u8>)>) -> Result<(), Refused> {
@@ -76,6 +78,26 @@ impl Store {
         files.push((CASE_FILE, json(&head)));
         files
     }
+}
+
+/// The name of a story's folder. `story` is `None` for the worst violation of the variant.
+#[doc(hidden)]
+pub fn story_name(scenario: &str, variant: &str, story: Option<Story>) -> String {
+    let ending = story.map(|story| format!("@{}", story.word())).unwrap_or_default();
+    format!("{scenario}.{variant}{ending}")
+}
+
+/// The case folder of a story in the stored run `dir`; `None` if that has not stored it.
+#[doc(hidden)]
+pub fn story_folder(dir: &Path, scenario: &str, variant: &str, story: Story) -> Option<PathBuf> {
+    let [own, worst] =
+        [Some(story), None].map(|it| dir.join(STORIES).join(story_name(scenario, variant, it)));
+    if is_case(&own) {
+        return Some(own);
+    }
+    let shown = case_head(&worst).ok()?.shows;
+    let worst_harm = shown.iter().map(|it| Harm::of_property(&it.property)).min()?;
+    (Story::Harm(worst_harm) == story).then_some(worst)
 }
 
 pub fn is_case(folder: &Path) -> bool {

@@ -13,6 +13,8 @@
 //!   answer.json  from `compare`: the cures, what sets each margin, and the verdict on a job file
 //!   stories/<scenario>.<variant>/
 //!                the worst violation that the search found, in the form of a case
+//!   stories/<scenario>.<variant>@<word>/
+//!                the same for `fencing` if that is not the worst, and for `two-holders` if that margin was searched
 //! ```
 //!
 //! Aggregated results are not stored; readers compute them from the runs. So parts from several machines can

@@ -22,9 +22,9 @@ mod text_renderer;
 mod write;
 
 pub use crate::results::harm::is_safety;
-#[doc(hidden)]
-pub use case::is_case;
 pub use case::{HISTORY_FILE, LANES_FILE, PLAN_FILE, SCENARIO_FILE, STORY_FILE};
+#[doc(hidden)]
+pub use case::{is_case, story_folder, story_name};
 pub use compare::{BreakLevel, ChangeKind, Comparison, PropertyChange};
 pub use count::{MissingRuns, RowCounter, StoredExample, StoredProperty, StoredRow, StoredStanding};
 pub use files::{

@@ -71,8 +71,8 @@ pub struct StoredMargin {
     /// The number of runs on the safe side, none of which did the harm. `None` up to format 7.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub survived: Option<u64>,
-    /// Whether runs were still moving the margin when the search ended. Then `safe` is `None`: the harm is done at `breaks`,
-    /// and nothing is known about other sizes.
+    /// Whether runs were still moving the margin when the search ended, or nothing has attacked it. Then `safe` is `None`:
+    /// the harm is done at `breaks`, and nothing is known about other sizes.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub approximate: bool,
     /// The faults of other kinds that the failing run needs too.
@@ -150,6 +150,17 @@ impl StoredMargin {
         // A margin has two digits, so the true size may be up to a tenth larger.
         let largest_true_size = other.breaks.unwrap_or(0).min(other_size + other_size / 10);
         size < other_size && size < largest_true_size - largest_true_size / 20
+    }
+
+    /// Whether this harm begins clearly before the other does.
+    #[doc(hidden)]
+    pub fn begins_before(&self, other: &StoredMargin) -> bool {
+        if self.approximate {
+            return self.is_below(other, Span::LONGEST);
+        }
+        let sizes = self.safe.zip(other.safe).filter(|_| self.times == other.times);
+        let is_close = sizes.is_some_and(|(own, other)| own.abs_diff(other) <= other / 10);
+        self.rank() < other.rank() && !is_close
     }
 
     /// A key that puts the margin first that protects least.

@@ -135,6 +135,7 @@ fn recipe(descriptor: Descriptor, lock: fn(ClientContext) -> Rc<dyn AnyLock>) ->
     SystemParts {
         descriptor: Descriptor {
             libraries: |_| &[],
+            design: |settings| (mutex(settings).design)(settings),
             settings: settings_with(&own, &redis_failover::DESCRIPTOR, LEFT_OUT),
             roles: redis_failover::DESCRIPTOR.roles,
             machines: |settings| (mutex(settings).machines)(settings),

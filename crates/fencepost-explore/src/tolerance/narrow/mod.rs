@@ -9,7 +9,7 @@ use super::candidate::Candidate;
 use super::claim::{Claim, Margin, SafeSizes};
 use super::faults::{is_crash, origin, size_of};
 use super::question::{Limit, Question, Wanted};
-use super::refute::{Attack, Verdict};
+use super::refute::{Attack, Verdict, hides_damage};
 use super::runner::{BATCH, Purpose, Runner};
 use super::sizes::{Precision, Sizes, noise};
 use super::survey::{SERIES, Survey, affordable};
@@ -108,7 +108,11 @@ impl Narrower<'_, '_> {
                 |it: &SafeSizes| it.edge < edge.breaks && it.edge <= noise(&self.runner.stage.written, kind);
             let margin = Margin { kind, faults, safe: safe.filter(|it| !is_luck(it)) };
             let claim = Claim { harm: self.question.harm, sizes: self.question.sizes, margin: Some(margin) };
-            match attack.refute(self.runner, self.tenures, &claim)? {
+            let verdict = match self.question.is_attacked || hides_damage(self.runner, &claim) {
+                true => attack.refute(self.runner, self.tenures, &claim)?,
+                false => Verdict::Upheld { is_approximate: false },
+            };
+            match verdict {
                 Verdict::Refuted(hit) => lead = self.summed(hit.candidate)?,
                 Verdict::Upheld { is_approximate } => {
                     let limit = self.limit(&shortest, Some(kind), safe.map(|it| it.edge))?;
@@ -248,7 +252,7 @@ impl Narrower<'_, '_> {
             kind,
             if is_first { 1 } else { SHORT_STEP },
         )?;
-        if is_first {
+        if is_first && self.question.is_attacked {
             edge = self.at_all_starts(edge, kind, suspects)?;
         }
         let is_on_safe_side =

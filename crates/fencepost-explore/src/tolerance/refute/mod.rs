@@ -14,7 +14,7 @@ use super::runner::{BATCH, Purpose, Runner};
 use super::tenures::Tenures;
 use dice::Dice;
 use patience::Patience;
-use pool::Pool;
+use pool::{Danger, Pool};
 use variation::Drawer;
 
 /// One of so many plans is drawn afresh. The others are variations of leads.
@@ -40,6 +40,13 @@ pub(super) struct Hit {
 pub(super) enum Verdict {
     Refuted(Hit),
     Upheld { is_approximate: bool },
+}
+
+/// Whether a single event sets this margin of two holders, while nothing guards the data. The margin of the data then
+/// rests on the same event, and only the attack on this claim looks for worse luck.
+pub(super) fn hides_damage(runner: &Runner<'_>, claim: &Claim<'_>) -> bool {
+    let pool = Pool::of(runner, claim);
+    pool.danger == Danger::Cliff && pool.is_data_at_risk
 }
 
 impl Attack {

@@ -66,7 +66,7 @@ pub(super) struct Pool {
     misses: Leads<Reverse<Nearness>>,
     pub danger: Danger,
     /// Whether a stale write could get past the gate, if there is one.
-    is_data_at_risk: bool,
+    pub is_data_at_risk: bool,
 }
 
 impl Pool {
@@ -101,7 +101,9 @@ impl Pool {
             });
             let size = claim.margin.and_then(|margin| runner.size(candidate, margin.kind));
             let overrun = self.nearness(claim, candidate, outcome).belief_overrun;
-            if size.is_some_and(|size| claim.is_cliff(size, overrun)) {
+            // A lock that is lost during the fault follows its size, however long the work goes on afterwards.
+            let is_lost_later = outcome.lost_after_faults.0 > claim.noticeable();
+            if is_lost_later && size.is_some_and(|size| claim.is_cliff(size, overrun)) {
                 // Damage needs two holders first, so their margin gets the runs.
                 let is_first_harm = (claim.harm)(EXCLUSIVE_BELIEF);
                 self.danger = self.danger.max(if is_first_harm { Danger::Cliff } else { Danger::Near });

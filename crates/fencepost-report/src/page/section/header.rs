@@ -29,13 +29,14 @@ fn selection_name(report: &ReportContext<'_>) -> String {
 /// Renders everything above the first section.
 pub fn header(report: &ReportContext<'_>) -> Markup {
     let (runs, answer) = (thousands(report.loaded.runs()), report.answer());
+    let searched = report.loaded.rows.iter().flat_map(|row| &row.search).map(|search| search.runs).sum();
     let short = short_answer(report);
     let verdict = html! { p.verdict { (sentence(&answer.sentences.join(" "))) } };
     let has_shared_designs = report.loaded.shared_table().is_some();
     let full_grid = html! { @if has_shared_designs { (verdict) } (grid::grid(report, short.is_none())) };
     html! {
         header {
-            p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " random runs" }
+            p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " random runs" @if searched > 0 { ", and " (thousands(searched)) " in the search" } }
             @match short.as_ref().and_then(|it| it.verdict.as_ref()) {
                 Some(verdict) => h1 { (verdict.headline) },
                 None => h1 { (answer.headline) @if let Some(word) = answer.word { " " (yes_or_no(word)) } },

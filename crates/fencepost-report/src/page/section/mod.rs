@@ -24,7 +24,7 @@ mod unexpected;
 
 pub(super) use grid::class;
 pub use header::{header, title};
-pub(super) use stories::anchor;
+pub(super) use stories::{anchor, anchor_of_case};
 
 use super::ReportContext;
 use maud::Markup;

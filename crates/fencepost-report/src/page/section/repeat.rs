@@ -50,7 +50,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 
 /// Lists the command for all runs of a lock.
 fn commands(asked: &StoredRequest, record: &LockResults<'_>) -> Markup {
-    let command = StoredRequest { lock: Some(record.lock.head.lock.clone()), ..asked.clone() }.command();
+    let command = StoredRequest { lock: Some(record.lock.head.variant.clone()), ..asked.clone() }.command();
     html! { dt id=(record.anchor) { (record.name) } dd { code { (command) } } }
 }
 

@@ -1,9 +1,11 @@
 //! Report section: the shortest story of each failure in the grid, and the one with which the report opens.
 
+use crate::formatting::distinct;
 use crate::grid::words::first_failure;
 use crate::page::ReportContext;
-use crate::page::format::{capitalised, counted, thousands};
-use fencepost_explore::grid::{Cell, Column, Failure, GridLock};
+use crate::page::format::{capitalised, counted, sentence, thousands};
+use crate::page::short_answer::ShortAnswer;
+use fencepost_explore::grid::{Cell, Column, Failure, GridLock, GridTable, Story};
 use fencepost_sweep::store::quoted;
 use maud::{Markup, PreEscaped, html};
 
@@ -12,52 +14,117 @@ const MAX_PICTURE_BYTES: usize = 480_000;
 /// The part of that limit which each cell of the grid takes away, so that a large page has fewer of them.
 const BYTES_PER_CELL: usize = 700;
 
-/// The id of the place on the page that has a cell's story.
+const NO_ROOM: &str =
+    "This page has no room for all steppers. Add `--html story.html` to the command below for this one.";
+
+type Place<'a> = (&'a GridLock, &'a Column, &'a Cell);
+
+/// The id of the place on the page that has the story of a cell's worst failure.
 pub fn anchor(cell: &Cell) -> String {
     format!("story-{}", cell.row)
+}
+
+/// The id of the place on the page that has the story of this case; `None` if no cell has the case.
+pub fn anchor_of_case(table: &GridTable, case: &str) -> Option<String> {
+    let (.., cell) = place_of(table, case)?;
+    Some(match further_story(cell, case) {
+        Some(story) => format!("{}-{}", anchor(cell), story.word()),
+        None => anchor(cell),
+    })
+}
+
+fn place_of<'a>(table: &'a GridTable, case: &str) -> Option<Place<'a>> {
+    let (name, _) = case.rsplit_once('@')?;
+    let is_named =
+        |(lock, column, _): &Place<'_>| name == format!("{}/{}", column.scenario.called, lock.head.variant);
+    table.cells().find(is_named).filter(|(.., cell)| !cell.failures.is_empty())
+}
+
+/// `None` unless the case is a story of the search, and not that of the cell's worst failure.
+fn further_story(cell: &Cell, case: &str) -> Option<Story> {
+    Story::of_case(case).filter(|_| cell.failures[0].case != case)
 }
 
 /// Renders the worst failure with its stepper, and its picture for browsers without JavaScript; nothing if no lock failed.
 pub fn opening(report: &ReportContext<'_>) -> Markup {
     let Some((lock, column, cell, _)) = first_failure(&report.tables) else { return html! {} };
-    html! { h2 { "One failure, step by step" } (story(report, (lock, column, cell), |whole| whole)) }
+    let shown = worst_story(report, (lock, column, cell), |whole| html! { (PreEscaped(whole)) });
+    html! { h2 #failure { a.address href="#failure" { "One failure, step by step" } } (shown) }
 }
 
+/// The runs behind the red cells of the answer come first, so that they get the room for steppers.
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let (.., first, _) = first_failure(&report.tables)?;
-    let cells = report.tables.iter().flat_map(|table| table.cells());
+    let answer = ShortAnswer::of(report);
+    let of_answer = answer.iter().flat_map(ShortAnswer::cases).filter_map(|case| {
+        let place = place_of(report.loaded.grid.main_table()?, case)?;
+        Some((place.2.row, further_story(place.2, case)))
+    });
+    let failed = Vec::from_iter(
+        report.tables.iter().flat_map(|table| table.cells()).filter(|it| !it.2.failures.is_empty()),
+    );
+    let wanted = distinct(of_answer.chain(failed.iter().map(|(.., cell)| (cell.row, None))));
     let mut room = MAX_PICTURE_BYTES.saturating_sub(report.loaded.rows.len() * BYTES_PER_CELL);
-    let others = cells.filter(|(.., cell)| !cell.failures.is_empty() && cell.row != first.row);
-    let stories: Vec<Markup> =
-        others.map(|place| story(report, place, |whole| fitted(whole, &mut room))).collect();
+    let mut stories = Vec::new();
+    for (row, story) in wanted.into_iter().filter(|it| *it != (first.row, None)) {
+        let Some(&place) = failed.iter().find(|(.., cell)| cell.row == row) else { continue };
+        let fit = |whole: &str| fitted(whole, &mut room);
+        stories.push(match story {
+            None => worst_story(report, place, fit),
+            Some(story) => other_story(report, place, story, fit),
+        });
+    }
     (!stories.is_empty()).then(|| html! { @for story in stories { (story) } })
 }
 
 /// Shortens a stored story: without its picture for browsers without JavaScript, or to its sentences if it exceeds `room`.
-fn fitted<'a>(whole: &'a str, room: &mut usize) -> &'a str {
+fn fitted(whole: &str, room: &mut usize) -> Markup {
     let story = whole.split_once("<noscript>").map_or(whole, |(story, _)| story);
     let Some(rest) = room.checked_sub(story.len()) else {
-        return story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
+        let sentences = story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
+        return html! { (PreEscaped(sentences)) p.note { (sentence(NO_ROOM)) } };
     };
     *room = rest;
-    story
+    html! { (PreEscaped(story)) }
 }
 
-/// Tells a cell's worst failure and lists the others. `shorten` selects the part of the stored story to show.
-fn story(
-    report: &ReportContext<'_>,
-    (lock, column, cell): (&GridLock, &Column, &Cell),
-    shorten: impl FnOnce(&str) -> &str,
-) -> Markup {
+fn title(id: &str, (lock, column, _): Place<'_>, harm: &str) -> Markup {
+    html! { h3 { a.address href={ "#" (id) } { (lock.name) " · " (column.scenario.title) ": " span.bad { (harm) } } } }
+}
+
+/// Tells a cell's worst failure and lists the others. `show` selects the part of the stored story to show.
+fn worst_story(report: &ReportContext<'_>, place: Place<'_>, show: impl FnOnce(&str) -> Markup) -> Markup {
+    let (lock, column, cell) = place;
     let worst = &cell.failures[0];
     let stored = report.loaded.story(&column.scenario.id, &lock.head.variant, worst.seed);
     let head = &report.loaded.rows[cell.row].head;
     html! {
         article.finding id=(anchor(cell)) {
-            h3 { (lock.name) " · " (column.scenario.title) ": " span.bad { (head.describe(&worst.violation.property)) } }
+            (title(&anchor(cell), place, &head.describe(&worst.violation.property)))
             p { (capitalised(&worst.violation.sentence)) ". " span.aside { (capitalised(&worst.violation.excuse)) "." } }
-            @if let Some(stored) = &stored { (PreEscaped(shorten(stored))) }
+            @if let Some(stored) = &stored { (show(stored)) }
             dl.words { @for failure in &cell.failures { (command(cell, failure)) } }
+        }
+    }
+}
+
+/// Tells the run at the margin of a milder harm.
+fn other_story(
+    report: &ReportContext<'_>,
+    place: Place<'_>,
+    story: Story,
+    show: impl FnOnce(&str) -> Markup,
+) -> Markup {
+    let (lock, column, cell) = place;
+    let stored = report.loaded.further_story(&column.scenario.id, &lock.head.variant, story);
+    let harm = if let Story::Harm(harm) = story { harm.meaning() } else { "two holders" };
+    let id = format!("{}-{}", anchor(cell), story.word());
+    let case = format!("{}/{}@{}", column.scenario.called, lock.head.variant, story.word());
+    html! {
+        article.finding id=(id) {
+            (title(&id, place, harm))
+            @if let Some(stored) = &stored { (show(stored)) }
+            p { code { "fencepost replay " (quoted(&case)) } }
         }
     }
 }

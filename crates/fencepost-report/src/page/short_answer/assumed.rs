@@ -1,8 +1,8 @@
 //! Says what the answer has assumed about the job and its clients.
 
-use crate::formatting::{as_set, decimal, distinct, either, list};
+use crate::formatting::{as_set, decimal, distinct, either, in_words, list};
 use fencepost_explore::grid::GridTable;
-use fencepost_job::{JobAnswer, JobKind, JobScenario, LARGEST_DRIFT};
+use fencepost_job::{JobAnswer, JobKind, JobScenario, LARGEST_DRIFT, RowAnswer};
 use fencepost_model::UseCase;
 use fencepost_model::property_name::NO_LOST_UPDATE;
 
@@ -54,8 +54,24 @@ pub(super) fn facts(table: &GridTable, job: &JobAnswer) -> Vec<(&'static str, St
         ("acquires", time_outs(job)),
         ("releases", releases),
         ("holders", Some(check.to_owned())),
+        ("cost", cost(job)),
     ];
     facts.into_iter().filter_map(|(topic, fact)| Some((topic, fact?))).collect()
+}
+
+/// `None` if the table about the locks has it.
+fn cost(job: &JobAnswer) -> Option<String> {
+    let of_row = |row: &RowAnswer| {
+        let cost = row.facts.as_ref()?.cost?;
+        Some(format!(
+            "{} takes {} and, with its release, {} messages",
+            row.name,
+            in_words(cost.time),
+            cost.messages
+        ))
+    };
+    let all = Vec::from_iter(job.named().filter(|_| !job.compares_locks).filter_map(of_row));
+    (!all.is_empty()).then(|| format!("an acquire with {}", all.join("; one with ")))
 }
 
 /// The most common time-out, and the others in brackets.

@@ -1,11 +1,11 @@
 //! Says why the locks of a table differ, and what is the same for all of them.
 
-use super::lock_table::{FaultRow, LockTable, weakest};
+use super::lock_table::{FaultRow, LockTable, margin_in, weakest};
 use crate::assumption_cure::fault_and_cure;
 use crate::formatting::{distinct, either, list};
-use crate::grid::margin::plain;
+use crate::grid::margin::{are_alike, plain};
 use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
-use fencepost_job::{FamilyMargin, Fix, JobAnswer, JobScenario, RowAnswer, ServerLoss, Tokens, Tolerated};
+use fencepost_job::{Fix, JobAnswer, JobScenario, RowAnswer, ServerLoss, Tokens, Tolerated};
 use fencepost_model::{Assumption, FaultKind, Span};
 use fencepost_sweep::SCENARIO_FOLDER;
 use fencepost_sweep::store::StoredMargin;
@@ -13,11 +13,18 @@ use fencepost_sweep::store::StoredMargin;
 /// A shorter time without a grant is within the usual pauses between two attempts.
 const NOTABLE_DOWNTIME: Span = Span::from_millis(500);
 
+const FORGETS: &str = "a restart forgets the lock";
+const WALL_CLOCK: &str = "expiry follows a wall clock";
+const TWO_CLOCKS: &str = "expiry compares two clocks";
+const ONE_SERVER: &str = "it has no other server";
+
 pub(super) struct Difference {
     /// The locks, and the cause.
     pub text: String,
     /// The run that shows it, as a path in the folder of the stored run.
     pub run: String,
+    /// Whether the rows "How does it work?" state the cause.
+    pub is_in_table: bool,
 }
 
 /// A weakness of one lock: its name, the cause, and the run.
@@ -30,10 +37,25 @@ impl LockTable<'_> {
         );
         rows.push(self.locks.iter().filter_map(|lock| of_tokens(lock)).collect());
         let losses = Vec::from_iter(self.locks.iter().filter_map(|lock| of_server_loss(lock)));
-        let is_shared = losses.len() == self.locks.len() && by_cause(&losses).len() == 1;
+        let is_shared = losses.len() == self.locks.len() && self.by_cause(&losses).len() == 1;
         rows.extend(Some(losses).filter(|_| !is_shared));
         rows.push(self.of_dead_holders(table));
-        rows.iter().flat_map(|weaknesses| by_cause(weaknesses)).collect()
+        rows.iter().flat_map(|weaknesses| self.by_cause(weaknesses)).collect()
+    }
+
+    /// One line for each cause, with the run of its first lock.
+    fn by_cause(&self, weaknesses: &[Weakness<'_>]) -> Vec<Difference> {
+        let has_designs = self.locks.iter().flat_map(|lock| &lock.facts).all(|facts| facts.design.is_some());
+        let of_cause = |cause: &String| {
+            let same = Vec::from_iter(weaknesses.iter().filter(|(_, other, _)| other == cause));
+            Difference {
+                text: format!("{}: {cause}", list(same.iter().map(|it| it.0))),
+                run: same[0].2.clone(),
+                is_in_table: cause == ONE_SERVER
+                    || has_designs && [FORGETS, WALL_CLOCK, TWO_CLOCKS].contains(&&**cause),
+            }
+        };
+        distinct(weaknesses.iter().map(|(_, cause, _)| cause)).into_iter().map(of_cause).collect()
     }
 
     /// Sentences about that which no choice among these locks changes.
@@ -77,10 +99,7 @@ impl LockTable<'_> {
     fn is_equal(&self, (_, families): &FaultRow) -> bool {
         let margins = Vec::from_iter(self.locks.iter().map(|lock| margin_in(weakest(lock, families))));
         let Some(first) = margins[0] else { return margins.iter().all(Option::is_none) };
-        let size = |margin: &StoredMargin| margin.safe.unwrap_or(0);
-        let is_alike = |it: &StoredMargin| {
-            cause(it) == cause(first) && size(it).abs_diff(size(first)) <= size(first) / 10
-        };
+        let is_alike = |it: &StoredMargin| cause(it) == cause(first) && are_alike(it, first);
         margins.iter().all(|margin| margin.is_some_and(is_alike))
     }
 
@@ -117,10 +136,6 @@ impl LockTable<'_> {
     }
 }
 
-fn margin_in(found: Option<&FamilyMargin>) -> Option<&StoredMargin> {
-    if let Tolerated::Margin(margin) = &found?.tolerated { Some(margin) } else { None }
-}
-
 fn of_tokens(lock: &RowAnswer) -> Option<Weakness<'_>> {
     let Tokens::Fail(found) = &lock.facts.as_ref()?.tokens else { return None };
     let cause = match Harm::of_case(&found.case) {
@@ -134,22 +149,13 @@ fn of_server_loss(lock: &RowAnswer) -> Option<Weakness<'_>> {
     let facts = lock.facts.as_ref()?;
     let loss = facts.server_loss.as_ref()?;
     let cause = match loss.downtime {
-        None if facts.servers == 1 => "it has no other server",
+        None if facts.servers == 1 => ONE_SERVER,
         None => "no other server takes over",
         Some(length) if length <= NOTABLE_DOWNTIME => return None,
         Some(_) if loss.has_new_leader => "another server has to take over",
         Some(_) => "attempts wait for the silent server",
     };
     Some((&lock.name, cause.to_owned(), format!("{}@{}", ServerLoss::file(&lock.name), loss.seed)))
-}
-
-/// One line for each cause, with the run of its first lock.
-fn by_cause(weaknesses: &[Weakness<'_>]) -> Vec<Difference> {
-    let of_cause = |cause: &String| {
-        let same = Vec::from_iter(weaknesses.iter().filter(|(_, other, _)| other == cause));
-        Difference { text: format!("{}: {cause}", list(same.iter().map(|it| it.0))), run: same[0].2.clone() }
-    };
-    distinct(weaknesses.iter().map(|(_, cause, _)| cause)).into_iter().map(of_cause).collect()
 }
 
 /// The first assumption that the failing run exceeds, as the cause of two holders.
@@ -160,10 +166,10 @@ fn cause(margin: &StoredMargin) -> &'static str {
         None if margin.fault.is_none() => "it does not exclude a second holder",
         // A library whose holders never stop makes no promise, and so has no assumption to exceed.
         None => "a holder loses the lock without noticing",
-        Some(DurableNodes) => "a restart forgets the lock",
+        Some(DurableNodes) => FORGETS,
         Some(SynchronousReplication) => "a replica takes over without the lock",
-        Some(NoWallStep) => "expiry follows a wall clock",
-        Some(BoundedSkew | ClientClocksAgree) => "expiry compares two clocks",
+        Some(NoWallStep) => WALL_CLOCK,
+        Some(BoundedSkew | ClientClocksAgree) => TWO_CLOCKS,
         Some(BoundedDrift) => "a fast clock ends the lease early",
         Some(SessionSurvives) => "the holder outlasts its connection",
         Some(RenewalsGetThrough | BoundedPause | OwnerObeysDeadline | WorkWithinLease) if is_pause => {
@@ -179,4 +185,10 @@ fn cause(margin: &StoredMargin) -> &'static str {
 fn in_folder(case: &str) -> String {
     let start = case.rfind(&format!("{SCENARIO_FOLDER}/job-"));
     case[start.unwrap_or(0)..].to_owned()
+}
+
+/// The folder in which `compare` has stored this table, as the beginning of a path.
+pub(super) fn folder_of(table: &GridTable) -> &str {
+    let file = &table.columns[0].scenario.called;
+    &file[..file.len() - in_folder(file).len()]
 }

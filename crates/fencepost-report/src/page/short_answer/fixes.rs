@@ -2,6 +2,7 @@
 
 use super::choice::against_safe_row;
 use super::limits::result;
+use super::picks::recommended;
 use crate::formatting::{as_set, distinct, either};
 use crate::recipe::{DataStore, RecipeFor, token_source};
 use fencepost_explore::grid::{GridLock, GridTable};
@@ -9,24 +10,46 @@ use fencepost_job::{Choice, Fix, JobAnswer, JobKind, RowAnswer};
 use fencepost_model::Span;
 
 pub(super) const HEADING: &str = "What does each fix assume, and what does it cost?";
+const CODE: &str = "The code to write";
 
+#[derive(Clone)]
 pub(super) struct Code {
     pub heading: String,
     /// At least one.
     pub recipes: Vec<(DataStore, String)>,
-    pub note: Option<&'static str>,
+    /// The imports of each recipe.
+    pub imports: Vec<&'static str>,
+    /// The places in which the locks have their tokens.
+    pub notes: Vec<String>,
 }
 
 impl Code {
-    /// The code of the recommended row, and then that of its alternative. A fix that needs no code has none.
-    pub fn of_choice(table: &GridTable, job: &JobAnswer, best: usize) -> Vec<Code> {
-        let Some(first) = Code::of(table, job, best, "The code to write".to_owned()) else {
-            return Vec::new();
+    /// The code of each recommended row, and then that of the first one's alternative. Rows with the same code share it,
+    /// and a fix that needs no code has none.
+    pub fn of_choice(table: &GridTable, job: &JobAnswer) -> Vec<Code> {
+        let best = recommended(job);
+        let of_row = |index: &usize| {
+            Some((job.rows[*index].lock_name(), Code::of(table, job, *index, String::new())?))
         };
-        let second = alternative(job, best).and_then(|(index, fix)| {
+        let all = Vec::from_iter(best.iter().filter_map(of_row));
+        let shared = |recipes: &Vec<(DataStore, String)>| {
+            let same = all.iter().filter(|(_, code)| code.recipes == *recipes);
+            let heading = match job.compares_locks {
+                true => format!("{CODE} with {}", either(same.clone().map(|(lock, _)| lock))),
+                false => CODE.to_owned(),
+            };
+            let notes = same.clone().flat_map(|(_, code)| code.notes.clone()).collect();
+            let (_, first) = same.clone().next()?;
+            Some(Code { heading, notes, ..first.clone() })
+        };
+        let mut codes = Vec::from_iter(
+            distinct(all.iter().map(|(_, code)| &code.recipes)).into_iter().filter_map(shared),
+        );
+        let second = best.first().filter(|_| !codes.is_empty()).and_then(|first| alternative(job, *first));
+        codes.extend(second.and_then(|(index, fix)| {
             Code::of(table, job, index, format!("Otherwise, the code of the fix \"{}\"", fix.word()))
-        });
-        [first].into_iter().chain(second).collect()
+        }));
+        codes
     }
 
     fn of(table: &GridTable, job: &JobAnswer, index: usize, heading: String) -> Option<Code> {
@@ -36,9 +59,13 @@ impl Code {
             return None;
         }
         let (fix, lock) = (job.rows[index].guarded_by?, &table.locks[index].head.lock);
-        let recipes = RecipeFor { fix, lock, kind: job.kind }.in_all_stores();
-        let note = (fix == Fix::Fence).then(|| token_source(lock));
-        (!recipes.is_empty()).then_some(Code { heading, recipes, note })
+        let recipe = RecipeFor { fix, lock, kind: job.kind };
+        let recipes = recipe.in_all_stores();
+        let imports = recipes.iter().map(|(store, _)| recipe.imports(*store)).collect();
+        let whose =
+            if job.compares_locks { format!("{}: ", job.rows[index].lock_name()) } else { String::new() };
+        let notes = Vec::from_iter((fix == Fix::Fence).then(|| format!("{whose}{}", token_source(lock))));
+        (!recipes.is_empty()).then_some(Code { heading, recipes, imports, notes })
     }
 }
 

@@ -1,13 +1,17 @@
 //! The short answer at the top of a page.
 
 use super::assumed::MISTAKES;
-use super::lock_table::COMPARISON;
+use super::differences::folder_of;
+use super::lock_table::{COMPARISON, Evidence, LockCell};
 use super::{Code, Comparison, ShortAnswer, charts};
-use crate::formatting::counted;
-use crate::formatting::with_units_joined;
-use crate::grid::short::OUTAGE;
-use crate::page::format::sentence;
-use crate::page::section::{anchor, class};
+use crate::formatting::{counted, with_units_joined};
+use crate::grid::short::{OUTAGE, ShortCell};
+use crate::grid::words::Tone;
+use crate::page::format::{heading, sentence};
+use crate::page::section::{anchor_of_case, class};
+use crate::recipe::INTERFACES;
+use fencepost_explore::grid::GridTable;
+use fencepost_sweep::store::quoted;
 use maud::{Markup, html};
 
 /// The number of columns that a phone can still show. Further locks get further tables.
@@ -17,30 +21,35 @@ impl ShortAnswer<'_> {
     /// The sentences that follow the headline.
     pub(in crate::page) fn opening(&self) -> Markup {
         html! {
-            @for verdict in self.verdict.iter().filter(|it| !it.reason.is_empty()) { p.verdict { (sentence(&verdict.reason)) } }
+            @for paragraph in self.verdict.iter().flat_map(|it| it.reason.lines()) { p.verdict { (sentence(paragraph)) } }
             @for remark in &self.remarks { p.verdict.open { (sentence(remark)) } }
         }
     }
 
     pub(in crate::page) fn html(&self) -> Markup {
+        let folder = folder_of(self.table);
+        let lost_server = html! { @if let Some(job) = self.job { (charts::lost_server(job, folder)) } };
         html! { div #answer {
             @if let Some(locks) = &self.locks {
-                (locks.html())
-                div.charts { (charts::safe_ranges(&locks.table)) @if let Some(job) = self.job { (charts::grants(job)) } }
+                (locks.html(self.table, self.meaning_of_safe()))
+                div.charts { (charts::safe_ranges(&locks.table)) (lost_server) }
             }
             (self.html_table())
-            p.note { @for key in &self.keys { (sentence(key)) br; } }
-            @for code in &self.code { (code.html()) }
+            p.note { @for key in self.keys.iter().chain(&self.meaning_of_safe()) { (sentence(key)) br; } }
+            @for (index, code) in self.code.iter().enumerate() { (code.html(index + 1)) }
+            @if !self.code.is_empty() {
+                details { summary { "The types that the code names: " code { "interfaces.py" } } pre.code { (INTERFACES) } }
+            }
             @for part in &self.parts {
-                h3 { (part.heading) }
+                (heading(&id_of(part.heading), part.heading))
                 dl.words { @for (label, text) in &part.rows { dt { (label) } dd { (sentence(&with_units_joined(text, "\u{a0}"))) } } }
             }
-            @if self.gives_advice() { h3 { "Which mistakes does no lock survive?" } p { (sentence(MISTAKES)) } }
+            @if self.gives_advice() { (heading("mistakes", "Which mistakes does no lock survive?")) p { (sentence(MISTAKES)) } }
             @if let Some(job) = self.job {
-                @if self.locks.is_none() { (charts::grants(job)) }
-                (super::operations::html(&job.rows))
+                @if self.locks.is_none() { div.charts { (lost_server) } }
+                (super::operations::html(&job.rows, folder))
             }
-            h3 { "Settings" }
+            (heading("settings", "Settings"))
             @if self.job.is_some() { p { (sentence(&self.about_job().join(" "))) } }
             table.settings { tbody { @for (topic, fact) in self.settings() {
                 tr { th scope="row" { (topic) } td { (fact.strip_prefix(topic).unwrap_or(&fact).trim_start()) } }
@@ -50,8 +59,8 @@ impl ShortAnswer<'_> {
 
     fn html_table(&self) -> Markup {
         let grid = &self.grid;
-        html! { table.short {
-            caption { (self.question) }
+        html! { table.short #harms {
+            caption { a.address href="#harms" { (self.question) } }
             thead { tr {
                 th scope="col" { "lock" }
                 @for (family, _) in &grid.columns { th scope="col" title=(family.meaning()) { (family.word()) } }
@@ -60,12 +69,7 @@ impl ShortAnswer<'_> {
             tbody {
                 @for (row, label) in grid.labels.iter().enumerate() { tr {
                     th scope="row" { (label) }
-                    @for cell in grid.columns.iter().map(|(_, cells)| &cells[row]) {
-                        td class={ "is-" (class(cell.tone)) } {
-                            a class=(class(cell.tone)) href=[cell.worst.map(|it| format!("#{}", anchor(it)))] { (cell.text) }
-                            @if let Some(runs) = cell.survived { small.survived { "survived " (counted(runs, "run")) } }
-                        }
-                    }
+                    @for (_, cells) in &grid.columns { (fault_cell(self.table, &cells[row])) }
                     td { (with_units_joined(&grid.outage_text(row), "\u{a0}")) }
                 } }
                 @if !self.measured.is_empty() {
@@ -76,49 +80,86 @@ impl ShortAnswer<'_> {
     }
 }
 
+/// The words of a heading, joined by hyphens.
+fn id_of(heading: &str) -> String {
+    let words = heading.split(|letter: char| !letter.is_alphanumeric()).filter(|word| !word.is_empty());
+    Vec::from_iter(words).join("-").to_lowercase()
+}
+
+fn linked_cell(text: &str, tone: Tone, target: Option<String>, remark: Option<String>) -> Markup {
+    html! { td class={ "is-" (class(tone)) } {
+        a class=[(tone != Tone::Neutral).then(|| class(tone))] href=[target.map(|id| format!("#{id}"))] { (with_units_joined(text, "\u{a0}")) }
+        @if let Some(remark) = remark { small.survived { (remark) } }
+    } }
+}
+
+fn fault_cell(table: &GridTable, cell: &ShortCell<'_>) -> Markup {
+    let survived = cell.survived.map(|runs| match cell.tone {
+        Tone::Bad => format!("its safe side survived {}", counted(runs, "run")),
+        _ => format!("survived {}", counted(runs, "run")),
+    });
+    linked_cell(
+        &cell.text,
+        cell.tone,
+        cell.case.as_ref().and_then(|case| anchor_of_case(table, case)),
+        survived,
+    )
+}
+
+fn lock_cell(table: &GridTable, cell: &LockCell) -> Markup {
+    let target = cell.evidence.as_ref().and_then(|evidence| match evidence {
+        Evidence::Run(case) => anchor_of_case(table, case),
+        Evidence::ServerLoss => Some(charts::LOST_SERVER.to_owned()),
+    });
+    linked_cell(&cell.text, cell.tone, target, None)
+}
+
 impl Comparison<'_> {
     /// The table for the locks from this one on, as far as they fit side by side.
-    fn table_from(&self, first: usize) -> Markup {
+    fn table_from(&self, grid: &GridTable, first: usize) -> Markup {
         let locks = self.table.locks.iter().skip(first).take(LOCKS_PER_TABLE);
         html! {
-            table.short.locks {
-                @if first == 0 { caption { (COMPARISON) } }
-                thead { tr { th scope="col" {} @for lock in locks { th scope="col" { (lock.name) } } } }
-                tbody { @for row in &self.table.rows { tr {
-                    th scope="row" { (row.whole_label()) }
-                    @for (cell, tone) in row.cells.iter().skip(first).take(LOCKS_PER_TABLE) {
-                        td class={ "is-" (class(*tone)) } { (with_units_joined(cell, "\u{a0}")) }
-                    }
-                } } }
+            table.short.locks id=[(first == 0).then_some("locks")] {
+                @if first == 0 { caption { a.address href="#locks" { (COMPARISON) } } }
+                thead { tr { th scope="col" {} @for lock in locks.clone() { th scope="col" { (lock.name) } } } }
+                @for group in &self.table.groups { tbody {
+                    @if let Some(question) = group.question { tr { th.question scope="rowgroup" colspan=(locks.len() + 1) { (question) } } }
+                    @for row in &group.rows { tr {
+                        th.question[group.question.is_none()] scope="row" { (row.label) @if let Some(note) = &row.note { small { (note) } } }
+                        @for cell in row.cells.iter().skip(first).take(LOCKS_PER_TABLE) { (lock_cell(grid, cell)) }
+                    } }
+                } }
             }
         }
     }
 
-    fn html(&self) -> Markup {
+    fn html(&self, grid: &GridTable, meaning_of_safe: Option<String>) -> Markup {
         html! {
-            @for first in (0..self.table.locks.len()).step_by(LOCKS_PER_TABLE) { (self.table_from(first)) }
-            p.note { "Messages are those of one acquire and its release. The time is that of an acquire without a rival." }
-            ul.causes { @for it in &self.differences { li { (it.text) " " code { (it.run) } } } }
-            @if !self.differences.is_empty() {
-                p.note { "To see a run, give it to " code { "fencepost replay" } " in the folder of this report." }
+            @for first in (0..self.table.locks.len()).step_by(LOCKS_PER_TABLE) { (self.table_from(grid, first)) }
+            p.note {
+                "A red cell leads to its run. " (sentence(&meaning_of_safe.unwrap_or_default()))
+                " The cost is that of a client without a rival."
             }
             @for shared in &self.shared { p { (sentence(shared)) } }
+            ul.causes { @for it in &self.differences {
+                li { (it.text) " " code { "fencepost replay " (quoted(&format!("{}{}", folder_of(grid), it.run))) } }
+            } }
         }
     }
 }
 
 impl Code {
-    fn html(&self) -> Markup {
+    fn html(&self, number: usize) -> Markup {
         html! {
-            h3 { (self.heading) }
+            (heading(&format!("code-{number}"), &self.heading))
             @for (index, (store, code)) in self.recipes.iter().enumerate() {
                 details open[index == 0] {
                     summary { "For " (store.word()) }
-                    pre { (code) }
+                    pre.code { (self.imports[index]) (code) }
                     p.note { (sentence(store.meaning())) }
                 }
             }
-            @if let Some(note) = self.note { p { (sentence(note)) } }
+            @for note in &self.notes { p { (sentence(note)) } }
         }
     }
 }

@@ -2,13 +2,15 @@
 
 use crate::formatting::in_words;
 use crate::grid::margin;
+use crate::grid::short::{PENDING, is_searched};
 use crate::grid::words::Tone;
-use fencepost_explore::grid::{FaultFamily, Outage};
-use fencepost_job::{FamilyMargin, JobAnswer, LockFacts, RowAnswer, ServerLoss, Tokens, Tolerated};
+use fencepost_explore::grid::{FaultFamily, GridLock, GridTable, Outage};
+use fencepost_job::{
+    FamilyMargin, JobAnswer, JobScenario, LockFacts, RowAnswer, ServerLoss, Tokens, Tolerated,
+};
+use fencepost_sweep::store::StoredMargin;
 
 pub(super) const COMPARISON: &str = "How do the locks differ?";
-pub(super) const TWO_HOLDERS: &str = "Two clients hold the lock after";
-pub(super) const NO_GRANT: &str = "Nobody gets the lock after";
 const NOT_MEASURED: &str = "not measured";
 
 /// A row about two holders: its label, and the families of faults that it covers.
@@ -17,68 +19,186 @@ pub(super) type FaultRow = (&'static str, &'static [FaultFamily]);
 pub(super) struct LockTable<'a> {
     pub locks: Vec<&'a RowAnswer>,
     pub faults: Vec<FaultRow>,
+    pub groups: Vec<RowGroup>,
+}
+
+pub(super) struct RowGroup {
+    /// `None` if the label of its only row is the question.
+    pub question: Option<&'static str>,
     pub rows: Vec<LockRow>,
 }
 
 pub(super) struct LockRow {
-    /// The beginning of the sentence that `label` ends; `None` if the label stands alone.
-    pub group: Option<&'static str>,
     pub label: &'static str,
     /// One for each lock.
-    pub cells: Vec<(String, Tone)>,
+    pub cells: Vec<LockCell>,
+    /// A remark on how to read the cells.
+    pub note: Option<String>,
 }
 
-impl LockRow {
-    pub fn whole_label(&self) -> String {
-        self.group.map_or(self.label.to_owned(), |group| format!("{group} {}", self.label))
+pub(super) struct LockCell {
+    pub text: String,
+    pub tone: Tone,
+    /// `None` if no run stands behind the cell, or none that shows a harm.
+    pub evidence: Option<Evidence>,
+}
+
+pub(super) enum Evidence {
+    /// A run of the search, as `fencepost replay` accepts it.
+    Run(String),
+    /// The chart of a lost server.
+    ServerLoss,
+}
+
+impl LockCell {
+    fn of(text: impl Into<String>, tone: Tone) -> LockCell {
+        LockCell { text: text.into(), tone, evidence: None }
     }
+
+    fn plain(text: impl Into<String>) -> LockCell {
+        LockCell::of(text, Tone::Neutral)
+    }
+
+    fn with_run(self, case: &str) -> LockCell {
+        LockCell { evidence: (!case.is_empty()).then(|| Evidence::Run(case.to_owned())), ..self }
+    }
+}
+
+/// One lock with all that is known about it.
+struct Column<'a> {
+    answer: &'a RowAnswer,
+    facts: &'a LockFacts,
+    in_grid: &'a GridLock,
+}
+
+struct TableBuilder<'a> {
+    table: &'a GridTable,
+    job: &'a JobAnswer,
+    columns: Vec<Column<'a>>,
+    /// Whether the search goes on, so that a cell which is not final stays empty.
+    is_running: bool,
 }
 
 impl<'a> LockTable<'a> {
-    /// `None` unless the answer compares locks.
-    pub fn of(job: &'a JobAnswer) -> Option<LockTable<'a>> {
-        let locks = Vec::from_iter(job.named());
-        if !job.compares_locks || locks.iter().any(|lock| lock.facts.is_none()) {
-            return None;
-        }
-        let faults = fault_rows(&locks);
-        let of_fault = |(label, families): &FaultRow| LockRow {
-            group: Some(TWO_HOLDERS),
-            label,
-            cells: locks
-                .iter()
-                .map(|lock| margin::cell(weakest(lock, families).map(|it| &it.tolerated)))
-                .collect(),
+    /// `None` unless the answer compares locks. While the search `is_running`, only final cells are filled.
+    pub fn of(table: &'a GridTable, job: &'a JobAnswer, is_running: bool) -> Option<LockTable<'a>> {
+        let named = job.rows.iter().zip(&table.locks).filter(|(row, _)| row.cure_of.is_none());
+        let column = |(answer, in_grid): (&'a RowAnswer, _)| {
+            Some(Column { answer, facts: answer.facts.as_ref()?, in_grid })
         };
-        let of_fact = |group, label, cell: fn(&LockFacts) -> (String, Tone)| LockRow {
-            group,
-            label,
-            cells: locks.iter().flat_map(|lock| &lock.facts).map(cell).collect(),
-        };
-        let mut rows = Vec::from_iter(faults.iter().map(of_fault));
-        rows.extend(job.kind.has_data().then(|| of_fact(None, "Fencing protects the data", tokens)));
-        rows.extend([
-            of_fact(Some(NO_GRANT), loss_label(&locks), server_loss),
-            of_fact(Some(NO_GRANT), "the holder's death", dead_holder),
-            of_fact(None, "Servers; messages; time", cost),
-        ]);
-        Some(LockTable { locks, faults, rows })
+        let columns = named.map(column).collect::<Option<_>>().filter(|_| job.compares_locks)?;
+        let builder = TableBuilder { table, job, columns, is_running };
+        let faults = builder.fault_rows();
+        let two_holders = faults.iter().map(|row| builder.of_faults(row)).collect();
+        let mut groups = vec![
+            builder.design(),
+            RowGroup { question: Some("What gives it two holders?"), rows: two_holders },
+        ];
+        groups.extend(job.kind.has_data().then(|| builder.fencing()));
+        groups.extend([builder.outages(), builder.cost()]);
+        Some(LockTable { locks: job.named().collect(), faults, groups })
+    }
+
+    pub fn rows(&self) -> impl Iterator<Item = &LockRow> {
+        self.groups.iter().flat_map(|group| &group.rows)
     }
 }
 
-/// Drift shares the row of other clock faults, unless it does harm.
-fn fault_rows(locks: &[&RowAnswer]) -> Vec<FaultRow> {
-    use FaultFamily::*;
-    let mut drifts = locks.iter().filter_map(|lock| weakest(lock, &[Drift]));
-    let clocks: &[FaultRow] = match drifts.all(|it| it.tolerated == Tolerated::All) {
-        true => &[("a clock's jump or drift", &[Skew])],
-        false => &[("a clock's jump", &[Skew]), ("a clock's drift", &[Drift])],
-    };
-    let before: [FaultRow; 2] = [("a crash", &[Crash]), ("a partition", &[Partition, LateWrite])];
-    let mut all = [&before[..], clocks, &[("a pause", &[Pause])]].concat();
-    let mut mixed = locks.iter().filter_map(|lock| weakest(lock, &[Other]));
-    all.extend(mixed.any(|it| it.tolerated != Tolerated::All).then_some(("a lagging replica", &[Other][..])));
-    all
+impl TableBuilder<'_> {
+    /// `cell` gives `None` for a figure that is not known.
+    fn row(&self, label: &'static str, cell: impl Fn(&Column<'_>) -> Option<LockCell>) -> LockRow {
+        let unknown = || LockCell::plain(if self.is_running { PENDING } else { NOT_MEASURED });
+        LockRow {
+            label,
+            cells: self.columns.iter().map(|it| cell(it).unwrap_or_else(unknown)).collect(),
+            note: None,
+        }
+    }
+
+    fn is_final(&self, lock: &GridLock, families: &[FaultFamily]) -> bool {
+        !self.is_running || is_searched(self.table, lock, families)
+    }
+
+    fn design(&self) -> RowGroup {
+        let mut rows = vec![self.row("servers", |it| Some(LockCell::plain(it.facts.servers.to_string())))];
+        if self.columns.iter().any(|it| it.facts.design.is_some()) {
+            let stated = |word: Option<&str>| Some(LockCell::plain(word.unwrap_or("not stated")));
+            rows.push(self.row("the lock is kept", |it| stated(it.facts.design.map(|it| it.kept.word()))));
+            rows.push(self.row("its lease follows", |it| stated(it.facts.design.map(|it| it.lease.word()))));
+        }
+        RowGroup { question: Some("How does it work?"), rows }
+    }
+
+    /// A drift and a lagging replica have rows of their own only if they are not safe for every lock.
+    fn fault_rows(&self) -> Vec<FaultRow> {
+        use FaultFamily::*;
+        let is_news = |family| {
+            let finished = self.columns.iter().filter(|it| self.is_final(it.in_grid, &[family]));
+            finished.filter_map(|it| weakest(it.answer, &[family])).any(|it| it.tolerated != Tolerated::All)
+        };
+        let mut all: Vec<FaultRow> = vec![("a crash", &[Crash]), ("a partition", &[Partition, LateWrite])];
+        match is_news(Drift) {
+            true => all.extend([("a clock's jump", &[Skew][..]), ("a clock's drift", &[Drift])]),
+            false => all.push(("a clock's jump or drift", &[Skew, Drift])),
+        }
+        all.push(("a pause", &[Pause]));
+        all.extend(is_news(Other).then_some(("a lagging replica", &[Other][..])));
+        all
+    }
+
+    fn of_faults(&self, (label, families): &FaultRow) -> LockRow {
+        let cell = |column: &Column<'_>| {
+            let found = self.is_final(column.in_grid, families).then(|| weakest(column.answer, families))?;
+            let (text, tone) = margin::cell(found.map(|it| &it.tolerated));
+            Some(LockCell::of(text, tone).with_run(found.map_or("", |it| &it.case)))
+        };
+        let finished = self.columns.iter().filter(|it| self.is_final(it.in_grid, families));
+        let margins =
+            finished.filter_map(|it| Some((&*it.answer.name, margin_in(weakest(it.answer, families))?)));
+        LockRow { note: margin::tie(&Vec::from_iter(margins)), ..self.row(label, cell) }
+    }
+
+    fn fencing(&self) -> RowGroup {
+        let families = Vec::from_iter(FaultFamily::ALL.iter().map(|(family, ..)| *family));
+        let cell = |column: &Column<'_>| {
+            let rows = self.job.rows.iter().zip(&self.table.locks);
+            let mut own = rows.filter(|(row, _)| row.lock_name() == column.answer.name);
+            let is_final = own.all(|(_, lock)| self.is_final(lock, &families));
+            tokens(&column.facts.tokens).filter(|_| is_final || matches!(column.facts.tokens, Tokens::None))
+        };
+        RowGroup { question: None, rows: vec![self.row("Does fencing protect the data?", cell)] }
+    }
+
+    fn outages(&self) -> RowGroup {
+        let mut losses = self.columns.iter().flat_map(|it| &it.facts.server_loss);
+        let has_percentile = losses.any(|loss| loss.nine_of_ten().is_some());
+        let lost_server = LockRow {
+            note: has_percentile.then(|| "≤ holds for 9 of 10 runs".to_owned()),
+            ..self.row("after a server is lost", |it| it.facts.server_loss.as_ref().map(server_loss))
+        };
+        let rows = vec![lost_server, self.row("after the holder dies", |it| self.dead_holder(it))];
+        RowGroup { question: Some("How long does nobody get it?"), rows }
+    }
+
+    fn dead_holder(&self, column: &Column<'_>) -> Option<LockCell> {
+        let mut cells = self.table.columns.iter().zip(&column.in_grid.cells);
+        let (_, cell) = cells.find(|(it, _)| it.scenario.id == JobScenario::HolderDies.word())?;
+        let cell = cell.as_ref().filter(|cell| !self.is_running || cell.searched.is_some())?;
+        Some(match column.facts.dead_holder? {
+            Outage::Endless => {
+                LockCell::of("for ever", Tone::Bad).with_run(cell.failures.first().map_or("", |it| &it.case))
+            }
+            outage => LockCell::plain(format!("for {outage}")),
+        })
+    }
+
+    fn cost(&self) -> RowGroup {
+        let time = self.row("time", |it| Some(LockCell::plain(in_words(it.facts.cost?.time))));
+        let messages = self.row("messages, with its release", |it| {
+            Some(LockCell::plain(it.facts.cost?.messages.to_string()))
+        });
+        RowGroup { question: Some("What does an acquire cost?"), rows: vec![time, messages] }
+    }
 }
 
 /// The margin of two holders that protects least in these families; `None` if their faults have no target.
@@ -88,54 +208,40 @@ pub(super) fn weakest<'a>(lock: &'a RowAnswer, families: &[FaultFamily]) -> Opti
     all().find(|it| it.tolerated == least)
 }
 
-fn tokens(facts: &LockFacts) -> (String, Tone) {
-    match &facts.tokens {
-        Tokens::Protect => ("yes".to_owned(), Tone::Good),
-        Tokens::OwnTransaction => ("by transaction".to_owned(), Tone::Good),
-        Tokens::Fail(margin) if margin.faults == FaultFamily::None => ("no".to_owned(), Tone::Bad),
-        Tokens::Fail(margin) if margin.faults == FaultFamily::Other => {
-            ("until a failover".to_owned(), Tone::Bad)
+pub(super) fn margin_in(found: Option<&FamilyMargin>) -> Option<&StoredMargin> {
+    if let Tolerated::Margin(margin) = &found?.tolerated { Some(margin) } else { None }
+}
+
+fn tokens(tokens: &Tokens) -> Option<LockCell> {
+    Some(match tokens {
+        Tokens::Protect => LockCell::of("yes", Tone::Good),
+        Tokens::OwnTransaction => LockCell::of("by transaction", Tone::Good),
+        Tokens::Fail(margin) => {
+            let text = match margin.faults {
+                FaultFamily::None => "no".to_owned(),
+                FaultFamily::Other => "until a failover".to_owned(),
+                family => format!("until a {}", family.word()),
+            };
+            LockCell::of(text, Tone::Bad).with_run(&margin.case)
         }
-        Tokens::Fail(margin) => (format!("until a {}", margin.faults.word()), Tone::Bad),
-        Tokens::None => ("has no tokens".to_owned(), Tone::Bad),
-        Tokens::Unknown => (NOT_MEASURED.to_owned(), Tone::Neutral),
-    }
+        Tokens::None => LockCell::of("has no tokens", Tone::Warning),
+        Tokens::Unknown => return None,
+    })
 }
 
-fn loss_label(locks: &[&RowAnswer]) -> &'static str {
-    let mut losses = locks.iter().flat_map(|lock| &lock.facts).flat_map(|facts| &facts.server_loss);
-    match losses.any(|loss| loss.nine_of_ten().is_some()) {
-        true => "a lost server (9 of 10 runs)",
-        false => "the loss of a server",
-    }
-}
-
-fn server_loss(facts: &LockFacts) -> (String, Tone) {
-    let Some(loss) = &facts.server_loss else { return (NOT_MEASURED.to_owned(), Tone::Neutral) };
-    match (loss.nine_of_ten(), loss.downtime) {
-        (Some(length), _) => (format!("for ≤ {}", Outage::Lasts(length)), Tone::Neutral),
-        (None, Some(length)) => (format!("for {}", Outage::Lasts(length)), Tone::Neutral),
-        (None, None) => ("until it is back".to_owned(), Tone::Bad),
-    }
+pub(super) fn server_loss(loss: &ServerLoss) -> LockCell {
+    let cell = match (loss.nine_of_ten(), loss.downtime) {
+        (Some(length), _) => LockCell::plain(format!("for ≤ {}", Outage::Lasts(length))),
+        (None, Some(length)) => LockCell::plain(format!("for {}", Outage::Lasts(length))),
+        (None, None) => LockCell::of("until it is back", Tone::Bad),
+    };
+    LockCell { evidence: Some(Evidence::ServerLoss), ..cell }
 }
 
 /// The time without a grant, for a sentence outside the table.
-pub(super) fn server_loss_in_words(facts: &LockFacts) -> String {
-    match facts.server_loss.as_ref().and_then(ServerLoss::nine_of_ten) {
+pub(super) fn server_loss_in_words(loss: &ServerLoss) -> String {
+    match loss.nine_of_ten() {
         Some(length) => format!("for at most {} in 9 of 10 runs", Outage::Lasts(length)),
-        None => server_loss(facts).0,
+        None => server_loss(loss).text,
     }
-}
-
-fn dead_holder(facts: &LockFacts) -> (String, Tone) {
-    match facts.dead_holder {
-        None => (NOT_MEASURED.to_owned(), Tone::Neutral),
-        Some(Outage::Endless) => ("for ever".to_owned(), Tone::Bad),
-        Some(outage) => (format!("for {outage}"), Tone::Neutral),
-    }
-}
-
-pub(super) fn cost(facts: &LockFacts) -> (String, Tone) {
-    let cost = facts.cost.map(|cost| format!("{}; {}", cost.messages, in_words(cost.time)));
-    (format!("{}; {}", facts.servers, cost.as_deref().unwrap_or(NOT_MEASURED)), Tone::Neutral)
 }

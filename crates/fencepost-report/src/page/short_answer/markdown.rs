@@ -8,8 +8,8 @@ use crate::grid::short::OUTAGE;
 impl ShortAnswer<'_> {
     /// Everything below the headline. `level` has the marks of its headings, such as `##`.
     pub(in crate::page) fn markdown(&self, level: &str) -> String {
-        let reason = self.verdict.iter().map(|it| &it.reason).filter(|it| !it.is_empty());
-        let mut all = Vec::from_iter(reason.chain(&self.remarks).map(|it| text(it)));
+        let reason = self.verdict.iter().flat_map(|it| it.reason.lines());
+        let mut all = Vec::from_iter(reason.chain(self.remarks.iter().map(String::as_str)).map(text));
         all.extend(self.markdown_tables(level));
         all.extend(self.markdown_code(level));
         all.extend(self.parts.iter().flat_map(|part| part.markdown(level)));
@@ -33,14 +33,17 @@ impl ShortAnswer<'_> {
             all.extend([Vec::from_iter(causes).join("\n"), text(&locks.shared.join(" "))]);
         }
         all.extend([format!("{level} {}", self.question), self.markdown_table(), text(&self.keys.join(" "))]);
+        all.extend(self.meaning_of_safe().map(|it| text(&it)));
         all
     }
 
     pub(super) fn markdown_code(&self, level: &str) -> Vec<String> {
-        let blocks = |Code { heading, recipes, note }: &Code| {
+        let blocks = |Code { heading, recipes, notes, .. }: &Code| {
             let (store, code) = &recipes[0];
             let heading = format!("{level} {heading}, for {}", store.word());
-            [heading, format!("```python\n{code}```")].into_iter().chain(note.map(text))
+            [heading, format!("```python\n{code}```")]
+                .into_iter()
+                .chain(Vec::from_iter(notes.iter().map(|it| text(it))))
         };
         self.code.iter().flat_map(blocks).collect()
     }
@@ -70,9 +73,14 @@ impl Part {
 fn lock_table(Comparison { table, .. }: &Comparison<'_>) -> String {
     let mut lines = vec![row([""].into_iter().chain(table.locks.iter().map(|lock| &*lock.name)))];
     lines.push(format!("|{}", " --- |".repeat(table.locks.len() + 1)));
-    for line in &table.rows {
-        let label = line.whole_label();
-        lines.push(row([&*label].into_iter().chain(line.cells.iter().map(|(cell, _)| &**cell))));
+    for group in &table.groups {
+        let empty = std::iter::repeat_n("", table.locks.len());
+        lines.extend(group.question.map(|question| row([question].into_iter().chain(empty))));
+        for line in &group.rows {
+            let note = line.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
+            let label = format!("{}{}{note}", if group.question.is_some() { "… " } else { "" }, line.label);
+            lines.push(row([&*label].into_iter().chain(line.cells.iter().map(|cell| &*cell.text))));
+        }
     }
     lines.join("\n")
 }

@@ -5,6 +5,7 @@
 mod assumed;
 mod charts;
 mod choice;
+mod design;
 mod differences;
 mod fixes;
 mod headroom;
@@ -17,23 +18,23 @@ mod picks;
 mod record;
 mod terminal;
 
-pub use terminal::{after_table, job_table, short_answer, story_command};
+pub use terminal::{short_answer, story_command, table_so_far, whole_answer};
 
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::ci::review;
 use crate::formatting::{as_set, distinct};
-use crate::grid::margin::{STILL_MOVING, tolerated};
+use crate::grid::margin::{STILL_MOVING, tie, tolerated};
 use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
-use crate::grid::short::{AT_RISK, QUESTION, ShortGrid};
+use crate::grid::short::{AT_RISK, QUESTION, ShortCell, ShortGrid};
 use crate::grid::{settings, words};
 use choice::gate_of;
 use differences::Difference;
 use fencepost_explore::grid::{FaultFamily, GridTable};
-use fencepost_job::{Choice, FaultHeadroom, HazardFacts, JobAnswer, JobKind, Pick};
+use fencepost_job::{FaultHeadroom, HazardFacts, JobAnswer, JobKind, Pick};
 use fencepost_model::Gate;
 use fixes::Code;
-use lock_table::LockTable;
+use lock_table::{Evidence, LockTable};
 
 const LIMITS: &str = "What sets each limit?";
 const WARNINGS: &str = "What should you know about the library?";
@@ -50,7 +51,7 @@ pub(super) struct ShortAnswer<'a> {
     /// Sentences that stand below the table.
     keys: Vec<String>,
     parts: Vec<Part>,
-    /// The code of the recommended fix, and then that of its alternative.
+    /// The code of each recommended fix, and then that of the alternative.
     code: Vec<Code>,
     /// The question that `grid` answers.
     question: String,
@@ -63,13 +64,14 @@ pub(super) struct ShortAnswer<'a> {
 struct Comparison<'a> {
     table: LockTable<'a>,
     differences: Vec<Difference>,
-    /// Sentences about that which is the same for all locks.
+    /// Sentences about that which is the same for all locks, and about the settings that change a cell.
     shared: Vec<String>,
 }
 
 #[derive(serde::Serialize)]
 pub struct Verdict {
     pub headline: String,
+    /// Each line is a paragraph.
     pub reason: String,
     /// The name of the row to take; `None` if there is no recommendation.
     pub recommended: Option<String>,
@@ -85,7 +87,7 @@ impl<'a> ShortAnswer<'a> {
     /// `None` if the run has no table.
     pub fn of(report: &ReportContext<'a>) -> Option<ShortAnswer<'a>> {
         let job = report.loaded.answer.as_ref();
-        let mut answer = ShortAnswer::of_table(report.loaded.grid.main_table()?, job);
+        let mut answer = ShortAnswer::of_table(report.loaded.grid.main_table()?, job, false);
         if let Some(job) = job {
             answer.add_verdict(report.loaded, job);
             answer.verdict.iter_mut().for_each(|verdict| verdict.add_bug_searches(job));
@@ -95,8 +97,8 @@ impl<'a> ShortAnswer<'a> {
         Some(answer)
     }
 
-    /// The part of the answer that needs no runs beyond the table.
-    fn of_table(table: &'a GridTable, job: Option<&'a JobAnswer>) -> ShortAnswer<'a> {
+    /// The answer without its verdict. While the search `is_running`, only final cells are filled.
+    fn of_table(table: &'a GridTable, job: Option<&'a JobAnswer>, is_running: bool) -> ShortAnswer<'a> {
         let mut grid = ShortGrid::of(table);
         if let Some(job) = job.filter(|job| !job.kind.has_data()) {
             grid.show(&Vec::from_iter(job.rows.iter().map(|row| &row.two_holders[..])));
@@ -118,7 +120,7 @@ impl<'a> ShortAnswer<'a> {
             job,
         };
         if let Some(job) = job {
-            answer.add_job(job);
+            answer.add_job(job, is_running);
         }
         if job.and_then(JobAnswer::judged_guard).is_none() {
             answer.keys.extend(fence_key(&answer.grid));
@@ -133,6 +135,32 @@ impl<'a> ShortAnswer<'a> {
         all
     }
 
+    /// The facts of [`settings`](Self::settings) that have these topics, as a list. `None` if there are none.
+    fn settings_about(&self, topics: &[&str]) -> Option<String> {
+        let facts = self.settings().into_iter().filter(|(topic, _)| topics.contains(topic));
+        facts.map(|(_, fact)| fact).reduce(|all, fact| format!("{all}, {fact}"))
+    }
+
+    /// `None` if the stored run is too old to have its largest faults.
+    fn meaning_of_safe(&self) -> Option<String> {
+        let limits = self.settings_about(&["faults", "drift", "network"])?;
+        Some(format!(
+            "`safe`: no run did the harm, with one kind of fault at a time, {limits}. That is not a proof."
+        ))
+    }
+
+    /// The runs behind the red cells, in the order of the tables.
+    pub fn cases(&self) -> Vec<&str> {
+        let of_locks = self.locks.iter().flat_map(|it| it.table.rows()).flat_map(|row| &row.cells);
+        let of_locks = of_locks.filter_map(|cell| match &cell.evidence {
+            Some(Evidence::Run(case)) => Some(&**case),
+            _ => None,
+        });
+        let of_faults =
+            self.grid.columns.iter().flat_map(|(_, cells)| cells).filter_map(|it| it.case.as_deref());
+        of_locks.chain(of_faults).collect()
+    }
+
     /// Sentences about the job, its data and its machines.
     fn about_job(&self) -> Vec<String> {
         let sentences = |job| [Some(assumed::job(job)), assumed::data(job), assumed::one_machine(job)];
@@ -144,8 +172,8 @@ impl<'a> ShortAnswer<'a> {
         self.job.is_some_and(|job| job.judged_guard().is_none())
     }
 
-    fn add_job(&mut self, job: &'a JobAnswer) {
-        self.locks = LockTable::of(job).map(|table| Comparison {
+    fn add_job(&mut self, job: &'a JobAnswer, is_running: bool) {
+        self.locks = LockTable::of(self.table, job, is_running).map(|table| Comparison {
             differences: table.differences(self.table),
             shared: table.shared(job),
             table,
@@ -153,14 +181,30 @@ impl<'a> ShortAnswer<'a> {
         self.remarks = remarks(job);
         self.keys.extend(words::doubts(&[self.table]));
         self.keys.extend(stop_key(self.table, job));
-        match &mut self.locks {
-            Some(comparison) => comparison.shared.extend(approximate_key(job)),
-            None => self.keys.extend(approximate_key(job)),
-        }
+        let beside_table = match &mut self.locks {
+            Some(comparison) => &mut comparison.shared,
+            None => {
+                self.keys.extend(ties(&self.grid, job));
+                self.keys.extend(design::sentences(job));
+                &mut self.keys
+            }
+        };
+        beside_table.extend(job.named().filter_map(design::bare_majority));
+        beside_table.extend(design::safe_settings(job));
+        beside_table.extend(approximate_key(job));
         for (label, (row, lock)) in self.grid.labels.iter_mut().zip(job.rows.iter().zip(&self.table.locks)) {
             *label = choice::label(row, lock);
         }
         self.grid.outages = job.rows.iter().map(|row| row.limits.outage).collect();
+        if is_running {
+            self.grid.hide_unfinished(self.table);
+            // The outage of a tick has runs of its own, which come last.
+            self.grid
+                .outages
+                .iter_mut()
+                .filter(|_| job.kind == JobKind::Tick)
+                .for_each(|outage| *outage = None);
+        }
         if !job.measured.is_empty() {
             let measured = |(family, _): &(FaultFamily, _)| {
                 job.measured.get(family).map_or("-".to_owned(), |it| as_set(*it))
@@ -199,10 +243,8 @@ impl<'a> ShortAnswer<'a> {
         if job.kind == JobKind::Leader {
             self.parts.insert(1, Part::of("When are there two leaders?", limits::of_two_leaders(job)));
         }
-        if let Some(Choice::Take(best)) = job.choice {
-            self.parts.push(Part::of(operations::OF_THE_BEST, operations::rows(&job.rows[best], job.kind)));
-            self.code = Code::of_choice(self.table, job, best);
-        }
+        self.parts.push(Part::of(operations::OF_THE_BEST, operations::of_recommended(job)));
+        self.code = Code::of_choice(self.table, job);
         self.parts.push(Part::of(WARNINGS, assumed::warnings(job)));
     }
 }
@@ -217,7 +259,7 @@ pub fn answer_line(loaded: &LoadedRun, sheets: &DataSheets) -> Option<String> {
     let event = serde_json::json!({
         "event": "answer",
         "headline": headline,
-        "reason": reason,
+        "reason": reason.replace('\n', " "),
         "recommended": recommended,
         "remarks": answer.remarks,
         "kind": job.kind,
@@ -261,6 +303,16 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
     );
     all.extend(distinct(&job.notes).into_iter().map(|note| format!("Note: {note}.")));
     all
+}
+
+/// A sentence for each column in which the margins of the named locks only seem to differ.
+fn ties(grid: &ShortGrid<'_>, job: &JobAnswer) -> Vec<String> {
+    let of_column = |(family, cells): &(FaultFamily, Vec<ShortCell<'_>>)| {
+        let named = job.rows.iter().zip(cells).filter(|(row, _)| row.cure_of.is_none());
+        let margins = Vec::from_iter(named.filter_map(|(row, cell)| Some((&*row.name, &cell.margin?.0))));
+        Some(format!("Under {}, {}.", family.word(), tie(&margins)?))
+    };
+    grid.columns.iter().filter_map(of_column).collect()
 }
 
 /// `None` if no margin is approximate.

@@ -1,7 +1,10 @@
 //! The operations that break a lock, and the safe way to do each.
 
+use super::picks::recommended;
 use crate::formatting::{distinct, list};
-use fencepost_job::{JobKind, OperationEffect, OperationResult, RowAnswer};
+use crate::page::format::heading;
+use fencepost_job::{JobAnswer, JobKind, OperationEffect, OperationResult, RowAnswer};
+use fencepost_sweep::store::quoted;
 use maud::{Markup, html};
 
 pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";
@@ -37,6 +40,19 @@ pub(super) fn rows(row: &RowAnswer, kind: JobKind) -> Vec<(&'static str, String)
     distinct(harmful(row).map(safe_way)).into_iter().filter_map(of_way).collect()
 }
 
+/// The [`rows`] of each recommended lock. In a comparison, they are labelled with its name.
+pub(super) fn of_recommended(job: &JobAnswer) -> Vec<(String, String)> {
+    let of_row = |index: usize| {
+        let (row, all) = (&job.rows[index], rows(&job.rows[index], job.kind).into_iter());
+        if !job.compares_locks {
+            return all.map(|(effect, ways)| (effect.to_owned(), ways)).collect();
+        }
+        let lines = all.map(|(effect, ways)| format!("{effect} after {ways}")).chain(all_clear(row));
+        Vec::from_iter(super::limits::labelled(&row.name, lines.collect()))
+    };
+    recommended(job).into_iter().flat_map(of_row).collect()
+}
+
 /// A sentence in place of the rows, if there are none; `None` if there are, or if no operation was tried.
 pub(super) fn all_clear(row: &RowAnswer) -> Option<String> {
     let count = row.operations.len();
@@ -44,15 +60,14 @@ pub(super) fn all_clear(row: &RowAnswer) -> Option<String> {
         .then(|| format!("None of {count} operations, such as a restore of the lock's server, broke it."))
 }
 
-/// A table for each lock.
-pub(super) fn html(rows: &[RowAnswer]) -> Markup {
+/// A table for each lock. `folder` is that of the stored run.
+pub(super) fn html(rows: &[RowAnswer], folder: &str) -> Markup {
     let tried = Vec::from_iter(rows.iter().filter(|row| !row.operations.is_empty()));
     html! {
         @if !tried.is_empty() {
-            h3 #operations { "Operations, lock by lock" }
+            (heading("operations", "Operations, lock by lock"))
             p.note {
-                "Each operation strikes while a client holds the lock, in a few runs. Those that a model does not offer are left out. "
-                "For the story of a run, give it to " code { "fencepost replay" } " in the folder of this report."
+                "Each operation strikes while a client holds the lock, in a few runs. Those that a model does not offer are left out."
             }
         }
         @for row in tried {
@@ -62,7 +77,7 @@ pub(super) fn html(rows: &[RowAnswer]) -> Markup {
             dl.words {
                     @for result in &row.operations {
                         dt { (result.name) }
-                        dd { (entry(&row.name, result)) }
+                        dd { (entry(folder, &row.name, result)) }
                     }
                 }
             }
@@ -70,11 +85,11 @@ pub(super) fn html(rows: &[RowAnswer]) -> Markup {
     }
 }
 
-fn entry(row: &str, result: &OperationResult) -> Markup {
+fn entry(folder: &str, row: &str, result: &OperationResult) -> Markup {
     html! {
         (result.effect.word())
         @if result.effect != OperationEffect::NoHarm {
-            " (" code { (result.file(row)) "@" (result.seed) } ")"
+            " (" code { "fencepost replay " (quoted(&format!("{folder}{}@{}", result.file(row), result.seed))) } ")"
             @if result.safe_way.is_some() { ". Safe way: " } @else if !safe_way(result).is_empty() { "; " }
             (safe_way(result))
         }

@@ -9,23 +9,29 @@ use fencepost_job::{Choice, Fix, JobAnswer, JobKind, Pick, Picks, RowAnswer, Rul
 
 /// The most locks that a headline names for one need.
 const MOST_IN_HEADLINE: usize = 4;
+const HOW_TO_FENCE: &str =
+    "For fencing, reads store the token and writes check it: see `fencepost explain token`.";
 
 impl Verdict {
     pub(super) fn of_picks(table: &GridTable, job: &JobAnswer, picks: &Picks) -> Verdict {
         let rows = |pick: &Pick| Vec::from_iter(pick.rows.iter().map(|index| &job.rows[*index]));
         let (work, data) = (rows(&picks.double_work), rows(&picks.correct_data));
-        let (mut advice, mut sentences) = (Vec::new(), Vec::new());
+        let (mut advice, mut paragraphs) = (Vec::new(), Vec::new());
         if !work.is_empty() {
             advice.push(format!("{} to avoid double work", with_fixes(&work)));
-            sentences.push(format!("Double work: {}.", reasons(job, &picks.double_work, "is fit")));
+            let mut sentences = vec![format!("Double work: {}.", reasons(job, &picks.double_work, "is fit"))];
             sentences.extend(survivors(job, &work));
+            paragraphs.push(sentences.join(" "));
         }
+        let mut sentences = Vec::new();
         if !data.is_empty() {
             advice.push(format!("{} to keep data correct", with_fixes(&data)));
             sentences.push(format!(
                 "Correct data: {}.",
                 reasons(job, &picks.correct_data, "protected the data in every run")
             ));
+            let is_fenced = data.iter().any(|row| row.guarded_by == Some(Fix::Fence));
+            sentences.extend(is_fenced.then(|| HOW_TO_FENCE.to_owned()));
             sentences.extend(situation(job, &data));
         } else if job.kind.has_data() || work.is_empty() {
             sentences.push(why_none(table, job));
@@ -35,12 +41,13 @@ impl Verdict {
         let models = distinct(models.map(|index| job.rows[*index].lock_name()));
         sentences.extend((!models.is_empty()).then(|| format!("No product implements {}.", either(models))));
         sentences.extend(distinct(picked.iter().filter_map(|index| endless_outage(&job.rows[*index]))));
+        paragraphs.extend((!sentences.is_empty()).then(|| sentences.join(" ")));
         Verdict {
             headline: match advice.is_empty() {
                 true => "No recommendation".to_owned(),
                 false => format!("Take {}", advice.join(", and ")),
             },
-            reason: sentences.join(" "),
+            reason: paragraphs.join("\n"),
             recommended: match job.choice {
                 Some(Choice::Take(index)) => Some(job.rows[index].name.clone()),
                 _ => None,
@@ -92,25 +99,41 @@ fn noun(fix: Fix) -> &'static str {
 fn reasons(job: &JobAnswer, pick: &Pick, all_have: &str) -> String {
     let names = list(pick.rows.iter().map(|index| job.rows[*index].lock_name()));
     let is_for_data = job.picks.as_ref().is_some_and(|picks| std::ptr::eq(&picks.correct_data, pick));
-    let mut reasons = Vec::from_iter((is_for_data || pick.reasons.is_empty()).then_some(all_have));
-    reasons.extend(pick.reasons.iter().map(|rule| virtue(*rule, job.kind)));
+    let first = (is_for_data || pick.reasons.is_empty()).then_some(all_have);
     match pick.rows.len() {
-        1 => format!("{names} {}", list(reasons)),
-        _ => format!("{names} tie; each {}", list(reasons)),
+        1 => format!("{names} {}", virtues(first, &pick.reasons, job.kind, "it")),
+        _ => format!("{names} tie; each {}", virtues(first, &pick.reasons, job.kind, "each")),
+    }
+}
+
+/// That which the winners have. A rule that ranks locks holds only among those that the rules before it have left.
+pub(super) fn virtues(first: Option<&str>, rules: &[Rule], kind: JobKind, pronoun: &str) -> String {
+    let (ranking, plain): (Vec<Rule>, Vec<Rule>) = rules.iter().partition(|rule| is_ranking(**rule, kind));
+    let plain = list(first.into_iter().chain(plain.into_iter().map(|rule| virtue(rule, kind))));
+    let ranking = ranking.into_iter().map(|rule| virtue(rule, kind));
+    let all = Vec::from_iter([&*plain].into_iter().filter(|it| !it.is_empty()).chain(ranking));
+    all.join(&format!("; among such locks, {pronoun} "))
+}
+
+fn is_ranking(rule: Rule, kind: JobKind) -> bool {
+    match rule {
+        Rule::AcrossMachines | Rule::NoEndlessOutage | Rule::NoFlaw => false,
+        Rule::PreferredFix => !kind.facts().fixes.contains(&Fix::VersionCheck),
+        _ => true,
     }
 }
 
 /// That which a row has if it wins by this rule.
-pub(super) fn virtue(rule: Rule, kind: JobKind) -> &'static str {
+fn virtue(rule: Rule, kind: JobKind) -> &'static str {
     match rule {
         Rule::AcrossMachines => "works across machines",
         Rule::NoEndlessOutage => "has no endless outage",
         Rule::NoFlaw => "has no bug or stall",
-        Rule::PreferredFix if kind.facts().fixes.contains(&Fix::VersionCheck) => "needs no version check",
+        Rule::PreferredFix if !is_ranking(rule, kind) => "needs no version check",
         Rule::PreferredFix => "has the fix with the lowest price",
         Rule::NoChange => "needs the fewest changes",
         Rule::FewestServers => "needs the fewest servers",
-        Rule::ShortestOutage => "has the shortest outage",
+        Rule::ShortestOutage => "has at most twice the shortest outage",
         Rule::FewestWeaknesses => "survives the most kinds of fault",
         Rule::FewestMessages => "needs the fewest messages",
     }
@@ -126,4 +149,13 @@ fn survivors(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
     let others = Vec::from_iter(job.named().filter(survives).map(|row| &row.name));
     (!others.is_empty() && !picked.iter().any(survives))
         .then(|| format!("To go on without one server, take {}.", either(others)))
+}
+
+/// The rows that the answer recommends for the job's data, or for the job itself if it has none.
+pub(super) fn recommended(job: &JobAnswer) -> Vec<usize> {
+    let Some(Choice::Take(best)) = job.choice else { return Vec::new() };
+    let picks = job.picks.iter().filter(|_| job.compares_locks);
+    let tied =
+        picks.flat_map(|it| if job.kind.has_data() { &it.correct_data.rows } else { &it.double_work.rows });
+    distinct([best].into_iter().chain(tied.copied()))
 }

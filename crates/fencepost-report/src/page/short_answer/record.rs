@@ -22,7 +22,8 @@ impl ShortAnswer<'_> {
         all.push("## Considered options".to_owned());
         all.extend(self.markdown_tables("###"));
         all.extend(self.parts.iter().filter(|it| it.heading == LIMITS).flat_map(|it| it.markdown("###")));
-        all.extend(["## Decision".to_owned(), text(&format!("{}. {}", verdict.headline, verdict.reason))]);
+        all.extend(["## Decision".to_owned(), text(&format!("{}.", verdict.headline))]);
+        all.extend(verdict.reason.lines().map(text));
         all.extend(self.markdown_code("###"));
         all.extend(section("## Rejected options", self.rejected(job)));
         all.extend(section("## Consequences", self.consequences(job)));
@@ -42,11 +43,20 @@ impl ShortAnswer<'_> {
     }
 
     fn consequences(&self, job: &JobAnswer) -> Vec<String> {
-        let Some(Choice::Take(index)) = job.choice else { return Vec::new() };
+        let best = picks::recommended(job);
+        let of_row = |index: &usize| {
+            let whose =
+                if job.compares_locks { format!("`{}`: ", job.rows[*index].name) } else { String::new() };
+            self.consequences_of(job, *index).into_iter().map(move |sentence| format!("{whose}{sentence}"))
+        };
+        best.iter().flat_map(of_row).chain((!best.is_empty()).then(|| MISTAKES.to_owned())).collect()
+    }
+
+    fn consequences_of(&self, job: &JobAnswer, index: usize) -> Vec<String> {
         let row = &job.rows[index];
         let mut all = Vec::from_iter(two_holders(job, row));
         let after_loss =
-            job.facts_of(row).filter(|facts| facts.server_loss.is_some()).map(server_loss_in_words);
+            job.facts_of(row).and_then(|facts| facts.server_loss.as_ref()).map(server_loss_in_words);
         all.extend(
             after_loss.map(|time| format!("After the loss of a server, nobody gets the lock {time}.")),
         );
@@ -54,14 +64,13 @@ impl ShortAnswer<'_> {
             row.limits.outage.map(|outage| format!("The longest outage while the servers are up: {outage}.")),
         );
         let terms = fixes::terms(row, &self.table.locks[index]);
-        all.extend((!terms.is_empty()).then(|| format!("The fix of `{}`: {terms}.", row.name)));
+        all.extend((!terms.is_empty()).then(|| format!("{terms}.")));
         all.extend(
             operations::rows(row, job.kind)
                 .into_iter()
                 .map(|(effect, ways)| format!("Maintenance can cause {effect} ({ways}).")),
         );
         all.extend(row.warnings.iter().map(|warning| format!("About the library: {warning}.")));
-        all.push(MISTAKES.to_owned());
         all
     }
 }
@@ -80,10 +89,9 @@ fn why_rejected(job: &JobAnswer, index: usize, row: &RowAnswer) -> Option<String
     let margins = distinct(harmful.map(|it| tolerated(&it.tolerated)));
     Some(match &row.objection {
         None if pick.reasons.is_empty() => "it is safe too".to_owned(),
-        None => format!(
-            "it is fit too, but the choice {}",
-            list(pick.reasons.iter().map(|rule| picks::virtue(*rule, job.kind)))
-        ),
+        None => {
+            format!("it is fit too, but the choice {}", picks::virtues(None, &pick.reasons, job.kind, "it"))
+        }
         Some(objection) => match against_safe_row(objection) {
             Some(reason) => reason,
             None if margins.is_empty() => "the runs do not show that it is safe".to_owned(),

@@ -97,6 +97,7 @@ export function legend({ lanes, steps, worst }) {
     'div',
     'key-to-signs',
     ...entries.map(([classes, name]) => element('span', '', element('i', classes), name)),
+    ...(lanes.some((lane) => lane.role === 'probe') ? [element('span', '', 'probe: a client that asks for the lock after the faults')] : []),
     element('span', 'keys', ...keys.map(([key, name]) => element('span', '', element('kbd', '', key), ` ${name}`))),
   );
 }

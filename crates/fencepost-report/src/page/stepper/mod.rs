@@ -6,13 +6,15 @@ use maud::{Markup, PreEscaped, html};
 pub(crate) const FIGURE: &str = "<figure class=\"stepper\">";
 
 /// Each module follows those that it imports. They share one scope in the page, so their names have to differ.
-const MODULES: [&str; 7] = [
+const MODULES: [&str; 9] = [
     include_str!("dom.js"),
     include_str!("run.js"),
     include_str!("words.js"),
     include_str!("timeline.js"),
     include_str!("sequence.js"),
     include_str!("controls.js"),
+    include_str!("address.js"),
+    include_str!("copy.js"),
     include_str!("stepper.js"),
 ];
 

@@ -2,6 +2,7 @@
 
 /** @import { Action, Filter } from './controls.js' */
 /** @import { Run, Step } from './run.js' */
+import { onAddress, reveal, showInAddress } from './address.js';
 import { actionOf, legend, toolbar } from './controls.js';
 import { element, keepHeights, withAttributes } from './dom.js';
 import { FORMAT, isMain, lastIndex, readRun } from './run.js';
@@ -17,6 +18,9 @@ class Stepper {
    */
   constructor(figure, run, id) {
     this.run = run;
+    this.figure = figure;
+    /** The element that the address of the page names for this run. */
+    this.story = figure.closest('article[id]') ?? withAttributes(figure, { id: `${id}-run` });
     /** The steps that pass the filter. */
     this.steps = run.steps;
     this.position = run.worst?.index ?? 0;
@@ -95,6 +99,16 @@ class Stepper {
     keepHeights(this.growing);
     this.position = Math.min(Math.max(position, 0), this.steps.length - 1);
     this.show();
+    showInAddress(this.story.id, this.steps[this.position].index);
+  }
+
+  /** @param {number | undefined} index The step to show; `undefined` for the violation. */
+  open(index) {
+    reveal(this.story);
+    const step = index === undefined ? this.run.worst : this.run.steps[index];
+    if (step) this.position = Math.max(this.positionOf(step), 0);
+    this.show();
+    this.figure.focus({ preventScroll: true });
   }
 
   show() {
@@ -111,14 +125,14 @@ class Stepper {
 }
 
 const figures = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('figure.stepper'));
-figures.forEach((figure, index) => {
+const steppers = [...figures].flatMap((figure, index) => {
   const data = JSON.parse(figure.querySelector('script')?.text ?? '{}');
   // A story that a later version has stored still has its sentences.
-  if (data.format !== FORMAT) return;
-  const stepper = new Stepper(figure, readRun(data), `stepper-${index}`);
-  if (figures.length > 1) return;
-  // The only stepper of a page needs no focus, except for the keys that scroll the page.
-  document.addEventListener('keydown', (event) => {
-    if (event.target === document.body && !['ArrowUp', 'ArrowDown', 'Home', 'End'].includes(event.key)) stepper.press(event);
-  });
+  return data.format === FORMAT ? [new Stepper(figure, readRun(data), `stepper-${index}`)] : [];
+});
+onAddress((story, index) => steppers.find((it) => it.story.id === story)?.open(index));
+// The only stepper of a page needs no focus, except for the keys that scroll the page.
+document.addEventListener('keydown', (event) => {
+  const isForStepper = event.target === document.body && !['ArrowUp', 'ArrowDown', 'Home', 'End'].includes(event.key);
+  if (isForStepper && steppers.length === 1) steppers[0].press(event);
 });

@@ -13,7 +13,6 @@ pub(crate) use excerpt::StepLimits;
 pub(super) use lanes::MachineLanes;
 
 use super::focus::Focus;
-use super::headline::most_severe;
 use super::mark::LONG_DELAY;
 use super::recorded_run::RecordedRun;
 use crate::sentence;
@@ -87,7 +86,7 @@ impl RunSteps {
     pub fn of(run: &RecordedRun<'_>, limits: StepLimits) -> RunSteps {
         let focus = Focus::of(run, lanes::MAX_CLIENTS);
         let mut all = steps_of_events(run, &focus);
-        let worst = most_severe(run.judgement).map(|(_, violation)| violation);
+        let worst = run.main_violation().map(|(_, violation)| violation);
         for (property, violation) in run.violations() {
             let is_proof = worst.is_some_and(|worst| std::ptr::eq(worst, violation));
             let step = Step { is_proof, ..violation_step(run, property, violation) };

@@ -15,7 +15,7 @@ use crate::typed_command::quoted_path;
 use fencepost_job::{Request, Workbench, answer};
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::{
-    DataSheets, LoadedRun, after_table, answer_line, job_summary, short_answer, story_command,
+    DataSheets, LoadedRun, answer_line, job_summary, short_answer, story_command, whole_answer,
 };
 use fencepost_report::{grid, stored};
 use fencepost_sweep::job_file::FILE;
@@ -68,7 +68,7 @@ pub(super) fn compare(
         answer(request, args.wanted(request), bench, &|_| {})?;
         return Ok(Exit::AsExpected);
     }
-    let live = Mutex::new(LiveOutput::start(args, !args.is_json() && !request.is_judged(), bench));
+    let live = Mutex::new(LiveOutput::start(args, bench));
     let answer = answer(request, args.wanted(request), bench, &|event| {
         live.lock().expect("printing does not panic").show(event)
     });
@@ -139,10 +139,8 @@ impl FinishedJob<'_> {
             print_data(&answer_line(loaded, &sheets).expect("the answer was stored"));
             print_data(&verdict.json_line());
         } else {
-            print(&match request.is_judged() {
-                true => short_answer(loaded, &sheets, terminal_width()),
-                false => after_table(loaded, &sheets, args.verbose),
-            });
+            let answer = if args.verbose { whole_answer } else { short_answer };
+            print(&answer(loaded, &sheets, terminal_width()));
             if exit != Exit::AsExpected {
                 print(&stored::first_finding(&loaded.rows, &results.not_repeated, &verdict.summary));
             }

@@ -1,17 +1,16 @@
-//! The output of `compare` while it runs: its progress, and the table as soon as that is known.
+//! The output of `compare` while it runs: its progress, and on a terminal the cells that are final.
 
 use super::CompareArgs;
 use crate::command::outcome::SweepResults;
 use crate::output::{is_stdout_closed, print, print_data, print_stderr, terminal_width};
 use crate::progress::Progress;
 use fencepost_job::{JobEvent, Workbench};
-use fencepost_report::page::job_table;
+use fencepost_report::page::table_so_far;
 use fencepost_report::{SweepReport, Verbosity, json, unused};
 use fencepost_sweep::{RunEvent, StopFlag};
 
 pub(super) struct LiveOutput<'a> {
     args: &'a CompareArgs,
-    prints_table: bool,
     stop: &'a StopFlag,
     progress: Progress,
     details: SweepReport,
@@ -19,10 +18,9 @@ pub(super) struct LiveOutput<'a> {
 }
 
 impl<'a> LiveOutput<'a> {
-    pub fn start(args: &'a CompareArgs, prints_table: bool, bench: Workbench<'a>) -> LiveOutput<'a> {
+    pub fn start(args: &'a CompareArgs, bench: Workbench<'a>) -> LiveOutput<'a> {
         LiveOutput {
             args,
-            prints_table,
             stop: bench.stop,
             progress: Progress::start(true),
             details: SweepReport::new(Verbosity::Verbose).with_titles(bench.selection),
@@ -34,10 +32,11 @@ impl<'a> LiveOutput<'a> {
         match event {
             JobEvent::RandomRuns(event) => self.show_random_runs(event),
             JobEvent::Searches { done, of } => self.progress.count("searches", done, of),
-            JobEvent::Table(table, answer) if self.prints_table => {
-                self.progress.suspend(|| print(&job_table(table, answer, terminal_width())));
+            JobEvent::Cells(so_far) if !self.args.is_json() && self.progress.is_visible() => {
+                let (table, answer) = so_far();
+                self.progress.show_above(&table_so_far(&table, &answer, terminal_width()));
             }
-            JobEvent::Table(..) => {}
+            JobEvent::Cells(_) => {}
             JobEvent::FurtherRuns { done, of } => self.progress.count("trials", done, of),
         }
     }

@@ -94,7 +94,7 @@ pub(crate) struct CompareArgs {
     pub out: Option<PathBuf>,
     #[command(flatten)]
     pub execution: ExecutionArgs,
-    /// Also try other settings and operations for several locks, and name every scenario variant
+    /// Search every margin, try other settings and operations for several locks, and name every scenario variant
     #[arg(long, short)]
     pub verbose: bool,
 }
@@ -104,13 +104,17 @@ impl CompareArgs {
         self.format == Some(RunFormat::Json)
     }
 
+    /// Whether the user has asked for more than the short answer in the terminal.
+    fn wants_details(&self) -> bool {
+        self.is_json() || self.out.is_some() || self.html.is_some() || self.verbose
+    }
+
     /// Somebody who compares several locks in a terminal has not yet chosen the one whose settings matter.
     fn wanted(&self, request: &Request) -> Wanted {
         let is_alone = request.rows.iter().filter(|row| row.cure_of.is_none()).count() == 1;
-        let is_read_later = self.is_json() || self.out.is_some() || self.html.is_some();
         if request.is_judged() {
             Wanted::Table
-        } else if is_alone || is_read_later || self.verbose {
+        } else if is_alone || self.wants_details() {
             Wanted::Everything
         } else {
             Wanted::Recommendation
@@ -226,6 +230,7 @@ fn request(catalogue: &Catalogue, args: &CompareArgs, names: &[&str], job: Job) 
         }
     };
     request.set_effort(args.effort);
+    request.wants_every_margin = args.wants_details();
     request.command = Some(args.command(&job));
     Ok(request)
 }
