@@ -17,11 +17,17 @@ crashes, partitions, clock skew and GC pauses. It needs no server and no ptrace.
 
 const AFTER: &str = "\
 Examples:
-  fencepost compare --lease 30s      which lock survives which fault
-  fencepost try -- python worker.py  your own program, in any language
+  fencepost compare redis --workload call  what harms this job, and its fix
+  fencepost try -- python worker.py        your own program, in any language
 
 Exit codes: 0 as expected, 1 damage or unexpected, 2 unclear, 3 a run did not
 repeat, 4 nothing selected, 130 stopped, 254 wrong input, 255 a fencepost bug.";
+
+/// Ends both helps of `compare`, whose exit code 0 does not mean that the data is safe.
+const COMPARE_EXIT_CODES: &str = "\
+Exits with 0 when it finds a margin, even if a larger fault damages the data.
+Exits with 1 for a bug, two holders without a fault, or a failed guard.
+";
 
 /// The commands that `fencepost --help` describes.
 const MAIN: [&str; 7] = ["compare", "run", "verify", "replay", "new", "explain", "try"];
@@ -34,7 +40,7 @@ const OTHERS: [(&str, &[&str]); 2] = [
 
 /// The options that `-h` shows for commands with many. `--help` shows all.
 const SHORT_HELP: [(&str, &str); 6] = [
-    ("compare", "lease work renew servers latency against accept format html out jobs"),
+    ("compare", "lease work renew servers latency workload set against accept format html out jobs"),
     ("run", "grid ask html seeds lock scenario jobs format against out quiet verbose"),
     ("verify", "lease work renew servers latency for effort first format junit html out jobs"),
     ("explore", "lock strategy deviations kinds for runs first jobs format"),
@@ -43,13 +49,14 @@ const SHORT_HELP: [(&str, &str); 6] = [
 ];
 
 fn with_short_help(command: Command, (name, shown): (&str, &str)) -> Command {
+    let note = if name == "compare" { COMPARE_EXIT_CODES } else { "" };
     command.mut_subcommand(name, |one| {
         one.mut_args(|option| {
             let is_hidden = option.get_long().is_some_and(|long| !shown.split(' ').any(|it| it == long));
             option.hide_short_help(is_hidden)
         })
-        .after_help(format!("`fencepost {name} --help` shows all options."))
-        .after_long_help("")
+        .after_help(format!("{note}`fencepost {name} --help` shows all options."))
+        .after_long_help(note.trim_end())
     })
 }
 

@@ -65,8 +65,10 @@ pub(crate) struct CompareArgs {
     /// The workloads of `fencepost list workloads` are accepted too
     #[arg(long, value_name = "KIND")]
     pub workload: Option<String>,
-    /// An option of the library or a setting of the lock, such as `expiry=false`, `owner-check=false` for a release
-    /// that deletes any key, or Redisson's `leaseTime=2m`. `fencepost explain LOCK` lists them
+    /// An option of the library or a setting of the lock, such as `expiry=false`
+    ///
+    /// Others are `owner-check=false` for a release that deletes any key, and Redisson's `leaseTime=2m`.
+    /// `fencepost explain LOCK` lists them
     #[arg(long = "set", value_name = "NAME=VALUE")]
     pub own_values: Vec<OwnValue>,
     #[command(flatten)]
