@@ -5,7 +5,7 @@ use crate::support::{CommandOutput, ROOT, command_in};
 use cargo_metadata::MetadataCommand;
 use std::collections::BTreeSet;
 
-/// The crates from the lowest layer to the highest, as in docs/architecture.md.
+/// The crates from the lowest layer to the highest, as in crates/README.md.
 const LAYERS: [&str; 25] = [
     "fencepost-model",
     "fencepost-check",

@@ -73,7 +73,7 @@ const EXIT_CODES: &[(&str, i32)] = &[
 fn sandbox() -> TempProject {
     let project = TempProject::new();
     project.write("history.jsonl", project.run("replay trivial/none@0 --export jsonl").stdout);
-    let logs = std::fs::read_to_string(format!("{ROOT}/docs/logs.md")).unwrap();
+    let logs = std::fs::read_to_string(format!("{ROOT}/docs/histories.md")).unwrap();
     project.write("app.log", logs.split("```text\n").nth(1).unwrap().split("```").next().unwrap());
     project.run("new advice");
     project.run("new advice --out old.toml");

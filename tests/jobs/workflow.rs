@@ -120,7 +120,8 @@ fn the_workflow_fits_what_the_repository_has() {
 #[ignore = "needs the gate"]
 fn the_tutorial_shows_what_its_commands_print() {
     let (project, mut printed) = (TempProject::new(), String::new());
-    let tutorial = std::fs::read_to_string(format!("{ROOT}/docs/tutorial.md")).unwrap();
+    let page = std::fs::read_to_string(format!("{ROOT}/docs/tutorial.md")).unwrap();
+    let (tutorial, _) = page.split_once("\n## Other ways to install\n").expect("the steps end there");
     for block in tutorial.split("```").skip(1).step_by(2) {
         match block.split_once('\n').unwrap() {
             ("sh", commands) => {

@@ -196,14 +196,16 @@ fn the_project_of_the_template_has_madsim_and_only_the_simulator() {
     }
 }
 
-/// Each piece of Rust in the manual's page about locks is a part of the template, which is compiled.
+/// Each piece of Rust in the manual's sections about lock clients is a part of the template, which is compiled.
 #[test]
 fn the_code_in_the_manual_is_that_of_the_template() {
     let project = TempProject::new();
     succeed(project.command("new lock mine --checkout").arg(ROOT));
     let words = |code: &str| code.split_whitespace().collect::<Vec<_>>().join(" ");
     let template = words(&(project.read("mine/src/lib.rs") + &project.read("mine/tests/safe.rs")));
-    let blocks: Vec<&str> = include_str!("../../docs/locks.md").split("```rust").skip(1).collect();
+    let page = include_str!("../../docs/own-lock.md");
+    let (clients, _) = page.split_once("\n## Your own servers\n").expect("the page has this section");
+    let blocks: Vec<&str> = clients.split("```rust").skip(1).collect();
     assert!(!blocks.is_empty(), "the page has no code");
     for code in blocks.iter().map(|block| block.split("```").next().unwrap()) {
         assert!(template.contains(&words(code)), "not in the template: {code}");

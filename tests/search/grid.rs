@@ -114,8 +114,9 @@ fn the_picture_of_the_readme_is_current() {
 #[test]
 #[ignore = "needs shell, git"]
 fn the_guide_works_from_top_to_bottom() {
-    let (project, guide) =
-        (TempProject::new(), std::fs::read_to_string(format!("{ROOT}/docs/simulator.md")).unwrap());
+    let project = TempProject::new();
+    let page = std::fs::read_to_string(format!("{ROOT}/docs/scenarios.md")).unwrap();
+    let (guide, _) = page.split_once("\n## The scenario file\n").expect("the reference begins there");
     let blocks = |language: &str| {
         guide.split(language).skip(1).map(|rest| rest.split("```").next().unwrap()).collect::<Vec<_>>()
     };

@@ -76,7 +76,12 @@ fn its_runs_repeat_on_any_thread() {
     assert_eq!(BTreeSet::from_iter(second).len(), 5);
 }
 
-const GUIDE: &str = include_str!("../../docs/own-service.md");
+/// The manual's section about a lock with its own servers, up to the next heading of the same level.
+fn guide() -> &'static str {
+    let page = include_str!("../../docs/own-lock.md");
+    let (_, rest) = page.split_once("\n## Your own servers\n").expect("the page has this section");
+    rest.split("\n## ").next().unwrap()
+}
 
 #[test]
 fn the_code_in_the_guide_is_compiled() {
@@ -86,7 +91,7 @@ fn the_code_in_the_guide_is_compiled() {
     let files = ["lib", "server", "client"].map(|name| project.read(&format!("mine/src/{name}.rs")));
     let compiled = words(&(files.concat() + include_str!("together.rs")));
     let blocks =
-        Vec::from_iter(GUIDE.split("```rust").skip(1).map(|block| block.split("```").next().unwrap()));
+        Vec::from_iter(guide().split("```rust").skip(1).map(|block| block.split("```").next().unwrap()));
     assert!(blocks.len() > 2);
     blocks.iter().for_each(|code| assert!(compiled.contains(&words(code)), "not compiled: {code}"));
 }

@@ -4,7 +4,7 @@
 //! network and disk. Anywhere else they are tokio's. `spawn`, timers, `select!` and channels are tokio's own.
 //!
 //! A client implements [`Lock`], and `service` hands it to fencepost together with the server.
-//! `fencepost new lock mine --template quorum` writes both, and `docs/own-service.md` is the guide.
+//! `fencepost new lock mine --template quorum` writes both, and `docs/own-lock.md` is the guide.
 //!
 //! **Features.** `simulator` is on by default. Turn it off for production, so that no function of libc is replaced.
 

@@ -53,7 +53,7 @@ fn value(path: &str) -> &'static str {
     }
 }
 
-/// Whether `docs/headroom.md` calls the key a note, or the key matters only to the table of `compare`.
+/// Whether `docs/ci.md` calls the key a note, or the key matters only to the table of `compare`.
 fn leaves_headroom_alone(path: &str) -> bool {
     let key = path.rsplit('.').next().unwrap_or(path);
     let is_quantile = key == "min" || QUANTILES.iter().any(|(quantile, _)| quantile.name == key);

@@ -102,7 +102,7 @@ fn the_manual_names_every_key() {
         let name = fault.map_or(name, |key| format!("{}: {}", key.name, key.about));
         format!("| {name} | {} |\n", Vec::from_iter(table.keys.iter().map(|key| key.name)).join(", "))
     };
-    for (name, tables) in [("scenarios.md", &keys::tables()[..]), ("headroom.md", keys::ADVICE_TABLES)] {
+    for (name, tables) in [("scenarios.md", &keys::tables()[..]), ("ci.md", keys::ADVICE_TABLES)] {
         let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(name);
         let page = std::fs::read_to_string(&path).expect("the page exists");
         let (text, _) = page.split_once(HEAD).expect("the page has the table");

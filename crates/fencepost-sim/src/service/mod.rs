@@ -20,7 +20,7 @@ use std::sync::Arc;
 /// A lock service without a data sheet. It is judged by what its clients learn, and held to the usual promises of
 /// a lease lock. Its settings are `ttl` and `renew`.
 ///
-/// `docs/own-service.md` is the guide. For servers and clients on tokio, see the crate `fencepost-io`.
+/// `docs/own-lock.md` is the guide. For servers and clients on tokio, see the crate `fencepost-io`.
 pub struct Service {
     shape: Shape,
     code: Code,

@@ -1,5 +1,5 @@
 //! Reads the events that programs log themselves: as sentences, JSON, logfmt or CSV, among other lines.
-//! `docs/logs.md` describes them for users.
+//! `docs/histories.md` describes them for users.
 
 mod calls;
 mod collector;

@@ -39,8 +39,9 @@ mod tests {
 
     #[test]
     fn the_example_of_the_page_is_right() {
-        let page = include_str!("../../../../../docs/headroom.md");
-        let (_, rest) = page.split_once("```toml\n").expect("the page has a TOML example");
+        let page = include_str!("../../../../../docs/ci.md");
+        let (_, section) = page.split_once("\n## Headroom\n").expect("the page has this section");
+        let (_, rest) = section.split_once("```toml\n").expect("the section has a TOML example");
         let (example, _) = rest.split_once("```").expect("the code block ends");
         assert_eq!(advice(example).floor.len(), 2);
     }

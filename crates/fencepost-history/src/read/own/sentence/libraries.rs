@@ -1,4 +1,4 @@
-//! The messages of libraries whose words alone would be read wrongly, or not at all. `docs/logs.md` says which
+//! The messages of libraries whose words alone would be read wrongly, or not at all. `docs/histories.md` says which
 //! libraries log what.
 
 use super::{LinePattern, Reading};
