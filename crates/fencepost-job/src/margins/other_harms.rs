@@ -24,11 +24,7 @@ impl FamilyMargin {
             }
             _ => (Tolerated::unmeasured(), String::new()),
         };
-        by_family(table, lock, |cells| {
-            let all = Vec::from_iter(cells.iter().map(|cell| of_cell(cell)));
-            let least = all.iter().map(|(it, _)| it.clone()).fold(Tolerated::All, Tolerated::least);
-            all.into_iter().find(|(it, _)| *it == least).expect("a family has a cell")
-        })
+        by_family(table, lock, |cells| least_with_case(cells.iter().map(|cell| of_cell(cell)).collect()))
     }
 
     /// Only the families in which this harm is done.
@@ -53,4 +49,40 @@ fn by_family(
         Some(FamilyMargin { faults, tolerated, case })
     };
     FaultFamily::ALL.iter().filter_map(|(faults, ..)| of_family(*faults)).collect()
+}
+
+/// The faults that all results tolerate, and the run behind that. If another margin is still moving, the least one keeps its
+/// run and loses its safe size.
+fn least_with_case(all: Vec<(Tolerated, String)>) -> (Tolerated, String) {
+    let least = all.iter().map(|(it, _)| it.clone()).fold(Tolerated::All, Tolerated::least);
+    let is_behind = |tolerated: &Tolerated| match tolerated {
+        Tolerated::Margin(margin) if least.is_moving() => {
+            Tolerated::Margin(margin.clone().without_safe_size()) == least
+        }
+        other => *other == least,
+    };
+    let (_, case) = all.into_iter().find(|(it, _)| is_behind(it)).expect("a family has a cell");
+    (least, case)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use fencepost_sweep::store::StoredMargin;
+
+    #[test]
+    fn beside_a_moving_margin_a_smaller_one_keeps_its_run_and_loses_its_safe_size() {
+        let margin = |safe: u64| {
+            let mut margin = StoredMargin::default();
+            margin.fault = Some("pause".to_owned());
+            margin.times = 1;
+            margin.safe = Some(safe);
+            margin.breaks = Some(safe + 1);
+            margin
+        };
+        let moving = (Tolerated::Margin(margin(900).without_safe_size()), "moving".to_owned());
+        let smaller = (Tolerated::Margin(margin(500)), "smaller".to_owned());
+        let least = least_with_case(vec![moving, smaller]);
+        assert_eq!(least, (Tolerated::Margin(margin(500).without_safe_size()), "smaller".to_owned()));
+    }
 }
