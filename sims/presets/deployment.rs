@@ -19,7 +19,7 @@ pub(super) const PERSISTENCE: PresetOption = option! {
     "persistence" = "none", SettingKind::Word(&[
         ("none", "nothing, or only snapshots"),
         ("aof-everysec", "everything but the last second (`appendfsync everysec`)"),
-        ("aof-always", "everything (`appendfsync always`)"),
+        ("aof-always", "every write survives a restart, as with `appendfsync always`"),
     ]) => "persistence"
 };
 

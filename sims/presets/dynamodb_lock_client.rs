@@ -34,9 +34,9 @@ pub(super) const PRESET: Preset = Preset {
         "`acquireLock` waits for at least one lease; the model waits as long as the scenario says, and remembers \
          versions from call to call, as with `shouldSkipBlockingWait`",
         "`holdLockOnServiceUnavailable`, which gives up mutual exclusion on purpose",
+        "with `safeTimeWithoutHeartbeat`, the program also has to check `isExpired` before it begins its work",
         Preset::MAY_HIDE_HARM,
         "one thread sends the heartbeats of all locks, so a slow one delays the others",
-        "with `safeTimeWithoutHeartbeat`, a program gets a late grant and its loss at once; the model refuses that grant",
     ],
 };
 

@@ -36,10 +36,10 @@ pub(super) const PRESET: Preset = Preset {
          the model closes the session, and your program should do so, too",
         "`Unlock` deletes the key by its name, and tasks that share a session share the lock. See the scenarios \
          `unlock-by-name` and `identity-per-session`",
+        LOOKS_FIRST,
         Preset::MAY_HIDE_HARM,
         SHARED_SESSION,
         FOLLOWER,
-        GRANT_AFTER_LOSS,
     ],
 };
 
@@ -60,16 +60,16 @@ pub(super) const ELECTION: Preset = Preset {
     not_modelled: &[
         "`Proclaim` and `Observe`",
         PRESET.not_modelled[0],
+        LOOKS_FIRST,
         Preset::MAY_HIDE_HARM,
         SHARED_SESSION,
         FOLLOWER,
-        GRANT_AFTER_LOSS,
     ],
     ..PRESET
 };
 
-const GRANT_AFTER_LOSS: &str =
-    "a program that watches `Done` gets a late grant and its loss at once; the model refuses that grant";
+const LOOKS_FIRST: &str =
+    "with `watches-done`, the program also has to look at `Done` before it begins its work";
 const SHARED_SESSION: &str =
     "a session that is shared or used again can give two holders; the model never shares one";
 const FOLLOWER: &str =

@@ -156,6 +156,17 @@ fn the_stored_answers_are_current() {
     }
 }
 
+#[test]
+#[ignore = "needs the gate"]
+fn the_headroom_in_the_manual_is_current() {
+    let page = std::fs::read_to_string(format!("{ROOT}/docs/ci.md")).unwrap();
+    let (_, section) = page.split_once("\n## Headroom\n").unwrap();
+    let block = |start| section.split(start).nth(1).and_then(|rest| rest.split("```").next()).unwrap();
+    let project = TempProject::new();
+    project.write("lock.toml", block("```toml\n"));
+    project.run("compare lock.toml").expect(1, &[block("```text\n")]);
+}
+
 fn store(folder: &Path, name: &str) {
     let mut packed =
         tar::Builder::new(GzEncoder::new(File::create(archive(name)).unwrap(), Compression::best()));

@@ -1,8 +1,12 @@
 //! Tests that all comparison scenarios use the same locks, and that the published report covers them all.
 
 use crate::support::{CATALOGUE, ROOT, shipped_scenarios};
+use fencepost_model::property_name::EXCLUSIVE_GRANT;
+use fencepost_model::{ClaimContext, Design, Gate, LeaseClock, Storage, WorkloadPlan};
 use fencepost_report::page::sections;
-use fencepost_scenario::Scenario;
+use fencepost_scenario::{Scenario, Variant};
+use std::collections::BTreeSet;
+use std::path::Path;
 
 fn comparison_scenarios() -> Vec<Scenario> {
     shipped_scenarios().into_iter().filter(|scenario| scenario.path.contains("/comparison/")).collect()
@@ -63,4 +67,44 @@ fn the_gallery_has_every_section_lock_and_library() {
     for file in ["summary.md", "decision.md"] {
         assert!(!read(file).is_empty(), "{file} {stale}");
     }
+}
+
+/// A clone has no stored runs, so each command has to name a shipped scenario or a file of the repository.
+#[test]
+fn the_commands_of_the_gallery_name_files_of_the_repository() {
+    for file in ["index.html", "comparison.html", "systems.html"] {
+        let page = std::fs::read_to_string(format!("{ROOT}/reports/gallery/{file}")).unwrap();
+        let cases = page.split("<code>fencepost replay ").skip(1).filter_map(|rest| rest.split('<').next());
+        let files = BTreeSet::from_iter(cases.filter_map(|case| Some(case.split_once(".toml")?.0)));
+        assert!(!files.is_empty(), "{file}");
+        for name in files {
+            let is_kept = !name.starts_with("target/") && Path::new(&format!("{ROOT}/{name}.toml")).is_file();
+            assert!(is_kept, "{file} names {name}.toml: run `cargo xtask gallery`");
+        }
+    }
+}
+
+/// The claims are written separately, and the gate holds them against runs.
+#[test]
+fn each_design_agrees_with_the_assumptions_of_its_lock() {
+    let scenarios = shipped_scenarios();
+    let mut designs = Vec::new();
+    for variant in scenarios.iter().flat_map(|scenario| &scenario.variants) {
+        let Variant { descriptor, settings, .. } = variant;
+        let Some(design) = (descriptor.design)(settings) else { continue };
+        let context = ClaimContext { settings, gate: Gate::None, workload: &WorkloadPlan::default() };
+        let claims = (descriptor.claims)(&context);
+        let Some(claim) = claims.iter().find(|claim| claim.property == EXCLUSIVE_GRANT) else { continue };
+        let claim = format!("{claim:?}");
+        let forgets =
+            matches!(design.kept, Storage::Memory | Storage::LazyDisk) && design.lease != LeaseClock::Session;
+        assert_eq!(claim.contains("DurableNodes"), forgets, "{}: {design:?}, {claim}", descriptor.name);
+        assert!(
+            !claim.contains("NoWallStep") || design.lease != LeaseClock::Elapsed,
+            "{}: {claim}",
+            descriptor.name
+        );
+        designs.push(design);
+    }
+    assert!(designs.iter().any(|it| it.kept == Storage::Memory) && designs.contains(&Design::DURABLE));
 }

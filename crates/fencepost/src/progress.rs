@@ -1,6 +1,5 @@
 //! Shows progress on standard error, which keeps it out of the results on standard output.
 
-use crate::output::for_stderr;
 use crate::stopwatch::Stopwatch;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
 use std::time::Duration;
@@ -35,9 +34,9 @@ impl Progress {
         !self.bar.is_hidden()
     }
 
-    /// Replaces the lines above a bar that counts. They vanish with it.
+    /// Replaces the lines above a bar that counts. They have to be escaped, and vanish with the bar.
     pub fn show_above(&self, lines: &str) {
-        self.bar.set_message(format!("{}\n", for_stderr(lines)));
+        self.bar.set_message(format!("{lines}\n"));
         self.bar.force_draw();
     }
 

@@ -16,6 +16,9 @@ use std::process::Command;
 pub const DETECTION: &str = "reports/gallery/detection.jsonl";
 const DETECT: &str = "detection --starts 1 --for 2s --runs 2000 --twin-runs 20 --format json";
 
+const RUNS: &str = "reports/gallery/runs";
+const SCENARIO_FOLDERS: [&str; 3] = ["scenarios", "lost-server", "operations"];
+
 /// The servers of the real systems, and the languages of their clients.
 const NEEDED: [&str; 8] =
     ["consul", "etcd", "kube-apiserver", "postgres", "redis-server", "zookeeper", "go", "python3"];
@@ -32,7 +35,7 @@ pub fn run(root: &Path) -> TaskOutcome {
 /// One more page has the suite that a team copies, and the last has real systems beside their models.
 fn write_pages(root: &Path) -> io::Result<()> {
     // The pages name this folder in their commands, so its path is relative.
-    let folder = Path::new("target/gallery");
+    let folder = Path::new(RUNS);
     if root.join(folder).exists() {
         fs::remove_dir_all(root.join(folder))?;
     }
@@ -63,11 +66,24 @@ fn write_pages(root: &Path) -> io::Result<()> {
         "reports/gallery/suite.html",
     ])?;
     let stored = folder.join("systems").display().to_string();
-    // The scenarios name their system files relative to `real`.
-    let mut run_systems = Command::new(&program);
-    run_systems.args(["run", "systems/scenarios", "--ask", "--seeds", "5", "--measure"]);
-    run_systems.args(["--out", &format!("../{stored}")]).current_dir(root.join("real"));
-    process::run(run_systems)?;
+    fencepost(&["run", "real/systems/scenarios", "--ask", "--seeds", "5", "--measure", "--out", &stored])?;
     fencepost(&["report", &stored, "--out", "reports/gallery/systems.html"])?;
+    keep_only_scenarios(&root.join(folder))?;
     add_navigation(root, "gallery")
+}
+
+/// Deletes all of the stored runs but the scenario files that `compare` has written, which the commands of the pages name.
+fn keep_only_scenarios(runs: &Path) -> io::Result<()> {
+    for run in fs::read_dir(runs)? {
+        let run = run?.path();
+        for entry in fs::read_dir(&run)? {
+            let path = entry?.path();
+            if path.is_file() {
+                fs::remove_file(path)?;
+            } else if !SCENARIO_FOLDERS.iter().any(|name| path.ends_with(name)) {
+                fs::remove_dir_all(path)?;
+            }
+        }
+    }
+    Ok(())
 }

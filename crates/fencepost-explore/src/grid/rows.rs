@@ -6,7 +6,7 @@ use super::{Harm, Story};
 use crate::search::SearchTarget;
 use crate::tolerance::{SEEDS, Search};
 use fencepost_model::partition::row_digest;
-use fencepost_model::{Plan, Span};
+use fencepost_model::{FaultImpact, FaultKind, Plan, Span};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use fencepost_sweep::selection::variant_index;
@@ -105,10 +105,11 @@ pub fn search_rows(
         }
         Ok(results)
     };
-    // A search takes about as long as its random runs, times a constant.
-    let events =
-        |row: &usize| swept.as_ref().map_or(0, |it| it.rows[*row].events / it.rows[*row].runs.max(1));
-    kin.sort_by_key(|group| group.rows.values().map(events).sum::<u64>());
+    let mut messages: BTreeMap<&str, u64> = BTreeMap::new();
+    for row in swept.iter().flat_map(|it| &it.rows) {
+        *messages.entry(&row.head.variant).or_default() += row.messages;
+    }
+    kin.sort_by_cached_key(|group| group.cost(&messages));
     let results = from_both_ends(&kin, threads, search_group);
     let results: Vec<_> = results.into_iter().collect::<Result<_, Refused>>()?;
     let by_row = BTreeMap::from_iter(results.into_iter().flatten());
@@ -150,6 +151,15 @@ struct Kin<'a> {
 }
 
 impl<'a> Kin<'a> {
+    /// An estimate of the search's length, from the `messages` in all random runs of each variant. A crash or a partition
+    /// has about three times as many ends to try as any other fault.
+    fn cost(&self, messages: &BTreeMap<&str, u64>) -> u64 {
+        let is_dear =
+            |kind: &FaultKind| matches!(kind.facts().impact, FaultImpact::Crash | FaultImpact::Silence);
+        let factor = if self.chosen.scenario.fault_kinds().iter().any(is_dear) { 3 } else { 1 };
+        factor * self.rows.keys().filter_map(|name| messages.get(name.as_str())).sum::<u64>()
+    }
+
     /// The groups that have a selected row, and belong to this part of the sweep.
     fn all(catalogue: &Catalogue, selection: &'a Selection, part: Option<Partition>) -> Vec<Kin<'a>> {
         let (mut all, mut numbers) = (Vec::new(), 0..);

@@ -212,6 +212,8 @@ impl<'a> Search<'a> {
                 first.filter(|it| (it.kind, it.faults) == (limit.kind, limit.faults) && !it.is_upper())
             {
                 limit.safe = limit.safe.min(first.safe);
+                // The attack on `first` has looked for damage too, so it alone decides whether that size is known.
+                limit.is_approximate = first.is_approximate;
             }
         }
         Ok(Answer { limit, doubt: self.doubt(question.harm) })

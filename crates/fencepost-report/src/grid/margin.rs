@@ -144,15 +144,11 @@ pub(crate) fn cell(result: Option<&Tolerated>) -> (String, Tone) {
     (result.map_or("no target".to_owned(), tolerated), tone)
 }
 
-/// Names the locks whose margins read differently, although the search cannot tell them apart. `None` if there are none.
-pub(crate) fn tie(margins: &[(&str, &StoredMargin)]) -> Option<String> {
-    let is_tied = |(_, margin): &&(&str, &StoredMargin)| {
-        let alike = Vec::from_iter(margins.iter().filter(|(_, other)| are_alike(margin, other)));
-        alike.iter().any(|(_, one)| alike.iter().any(|(_, other)| plain(one) != plain(other)))
-    };
-    let names = Vec::from_iter(margins.iter().filter(is_tied).map(|(name, _)| name));
-    (!names.is_empty())
-        .then(|| format!("no ranking for {}: a tenth is within the search's precision", list(names)))
+/// A warning if some margins read differently, although the search cannot tell them apart.
+pub(crate) fn tie(margins: &[&StoredMargin]) -> Option<&'static str> {
+    let is_tied =
+        |one: &&StoredMargin| margins.iter().any(|other| are_alike(one, other) && plain(one) != plain(other));
+    margins.iter().any(is_tied).then_some("a difference of up to a tenth is no ranking")
 }
 
 /// Whether two margins of one kind differ by at most a tenth, which is the largest step between two digits.
@@ -222,8 +218,8 @@ mod tests {
             margin
         };
         let [small, near, far] = [8_300, 8_500, 20_000].map(pause);
-        assert!(tie(&[("a", &small), ("b", &far), ("c", &near)]).is_some_and(|it| it.contains(" a and c:")));
-        assert_eq!(tie(&[("a", &small), ("b", &far), ("c", &small)]), None);
+        assert!(tie(&[&small, &far, &near]).is_some());
+        assert_eq!(tie(&[&small, &far, &small]), None);
     }
 
     #[test]

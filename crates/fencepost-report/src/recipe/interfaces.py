@@ -1,4 +1,4 @@
-"""The types that the code of a fix names. Replace them with those of your driver and your lock."""
+"""The types that the code of a fix names. Replace them with those of your driver and lock."""
 
 from collections.abc import Callable, Iterable, Sequence
 from contextlib import AbstractContextManager

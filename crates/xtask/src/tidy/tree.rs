@@ -29,6 +29,7 @@ pub struct SourceFile {
 fn is_generated(path: &str) -> bool {
     let report = path.strip_prefix("real/").unwrap_or(path).strip_prefix("reports/");
     path == ".git"
+        || path == ".fencepost"
         || path == "target"
         || path.ends_with("/target")
         || path.starts_with("target-")

@@ -9,13 +9,14 @@ use fencepost_explore::grid::{Cell, Column, Failure, GridLock, GridTable, Story}
 use fencepost_sweep::store::quoted;
 use maud::{Markup, PreEscaped, html};
 
-/// The limit on the bytes of all steppers and pictures in this section. A story beyond it has its sentences and its command.
+/// The limit on the bytes of all steppers and pictures in this section. A story beyond it has its command, and its
+/// sentences unless the red cells of an answer need the room.
 const MAX_PICTURE_BYTES: usize = 480_000;
 /// The part of that limit which each cell of the grid takes away, so that a large page has fewer of them.
 const BYTES_PER_CELL: usize = 700;
 
 const NO_ROOM: &str =
-    "This page has no room for all steppers. Add `--html story.html` to the command below for this one.";
+    "The page has no room for this stepper. `--html story.html` after the command below writes it.";
 
 type Place<'a> = (&'a GridLock, &'a Column, &'a Cell);
 
@@ -63,12 +64,14 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     let failed = Vec::from_iter(
         report.tables.iter().flat_map(|table| table.cells()).filter(|it| !it.2.failures.is_empty()),
     );
-    let wanted = distinct(of_answer.chain(failed.iter().map(|(.., cell)| (cell.row, None))));
+    let of_answer = Vec::from_iter(of_answer);
+    let wanted = distinct(of_answer.iter().copied().chain(failed.iter().map(|(.., cell)| (cell.row, None))));
     let mut room = MAX_PICTURE_BYTES.saturating_sub(report.loaded.rows.len() * BYTES_PER_CELL);
     let mut stories = Vec::new();
     for (row, story) in wanted.into_iter().filter(|it| *it != (first.row, None)) {
         let Some(&place) = failed.iter().find(|(.., cell)| cell.row == row) else { continue };
-        let fit = |whole: &str| fitted(whole, &mut room);
+        let keeps_sentences = of_answer.is_empty() || of_answer.contains(&(row, story));
+        let fit = |whole: &str| fitted(whole, &mut room, keeps_sentences);
         stories.push(match story {
             None => worst_story(report, place, fit),
             Some(story) => other_story(report, place, story, fit),
@@ -77,12 +80,12 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     (!stories.is_empty()).then(|| html! { @for story in stories { (story) } })
 }
 
-/// Shortens a stored story: without its picture for browsers without JavaScript, or to its sentences if it exceeds `room`.
-fn fitted(whole: &str, room: &mut usize) -> Markup {
+/// Shortens a stored story: without its picture for browsers without JavaScript, and without its stepper if it exceeds `room`.
+fn fitted(whole: &str, room: &mut usize, keeps_sentences: bool) -> Markup {
     let story = whole.split_once("<noscript>").map_or(whole, |(story, _)| story);
     let Some(rest) = room.checked_sub(story.len()) else {
         let sentences = story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
-        return html! { (PreEscaped(sentences)) p.note { (sentence(NO_ROOM)) } };
+        return html! { @if keeps_sentences { (PreEscaped(sentences)) } p.note { (sentence(NO_ROOM)) } };
     };
     *room = rest;
     html! { (PreEscaped(story)) }
@@ -100,7 +103,7 @@ fn worst_story(report: &ReportContext<'_>, place: Place<'_>, show: impl FnOnce(&
     let head = &report.loaded.rows[cell.row].head;
     html! {
         article.finding id=(anchor(cell)) {
-            (title(&anchor(cell), place, &head.describe(&worst.violation.property)))
+            (title(&anchor(cell), place, head.describe(&worst.violation.property)))
             p { (capitalised(&worst.violation.sentence)) ". " span.aside { (capitalised(&worst.violation.excuse)) "." } }
             @if let Some(stored) = &stored { (show(stored)) }
             dl.words { @for failure in &cell.failures { (command(cell, failure)) } }

@@ -133,7 +133,7 @@ pub(super) fn why_none(table: &GridTable, job: &JobAnswer) -> String {
             why_not(table, &job.rows[index], &table.locks[index])
         }
         Some(Choice::NoExclusion) => {
-            "Several clients hold the lock at once, even without a fault.".to_owned()
+            "Even without a fault, several clients hold the lock at once, or the data is damaged.".to_owned()
         }
         None => "Only the table was computed.".to_owned(),
     }

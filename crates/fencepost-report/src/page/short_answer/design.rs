@@ -37,7 +37,7 @@ pub(super) fn bare_majority(row: &RowAnswer) -> Option<String> {
     let is_enough = margin.times == 1 && margin.exceeded.first() == Some(&Assumption::DurableNodes);
     (is_enough && 1 < *quorum && quorum < servers).then(|| {
         format!(
-            "One restart breaks {}, because a holder may have only {quorum} of its {servers} servers.",
+            "One restart can break {}, because a holder may have only {quorum} of its {servers} servers.",
             row.name
         )
     })

@@ -139,7 +139,7 @@ impl LockTable<'_> {
 fn of_tokens(lock: &RowAnswer) -> Option<Weakness<'_>> {
     let Tokens::Fail(found) = &lock.facts.as_ref()?.tokens else { return None };
     let cause = match Harm::of_case(&found.case) {
-        Some(Harm::Fencing) => "its tokens go back",
+        Some(Harm::Fencing) => "its fencing tokens go back to a smaller number",
         _ => "the data is damaged in spite of fencing",
     };
     Some((&lock.name, cause.to_owned(), in_folder(&found.case)))
@@ -152,8 +152,8 @@ fn of_server_loss(lock: &RowAnswer) -> Option<Weakness<'_>> {
         None if facts.servers == 1 => ONE_SERVER,
         None => "no other server takes over",
         Some(length) if length <= NOTABLE_DOWNTIME => return None,
-        Some(_) if loss.has_new_leader => "another server has to take over",
-        Some(_) => "attempts wait for the silent server",
+        Some(_) if loss.has_new_leader => "another server has to take over from the lost one",
+        Some(_) => "attempts wait for the lost server",
     };
     Some((&lock.name, cause.to_owned(), format!("{}@{}", ServerLoss::file(&lock.name), loss.seed)))
 }

@@ -31,11 +31,11 @@ impl ShortAnswer<'_> {
         let lost_server = html! { @if let Some(job) = self.job { (charts::lost_server(job, folder)) } };
         html! { div #answer {
             @if let Some(locks) = &self.locks {
-                (locks.html(self.table, self.meaning_of_safe()))
+                (locks.html(self.table, &self.assumptions()))
                 div.charts { (charts::safe_ranges(&locks.table)) (lost_server) }
             }
             (self.html_table())
-            p.note { @for key in self.keys.iter().chain(&self.meaning_of_safe()) { (sentence(key)) br; } }
+            p.note { @for key in self.keys.iter().chain(&self.assumptions()) { (sentence(key)) br; } }
             @for (index, code) in self.code.iter().enumerate() { (code.html(index + 1)) }
             @if !self.code.is_empty() {
                 details { summary { "The types that the code names: " code { "interfaces.py" } } pre.code { (INTERFACES) } }
@@ -57,6 +57,13 @@ impl ShortAnswer<'_> {
         } }
     }
 
+    /// The assumptions that decide a cell. All settings follow further down.
+    fn assumptions(&self) -> Vec<String> {
+        let numbers = self.numbers().map(|it| format!("Settings: {it}."));
+        let holders = self.settings_about(&["holders"]).map(|it| format!("Assumed: {it}."));
+        [numbers, holders, self.meaning_of_safe()].into_iter().flatten().collect()
+    }
+
     fn html_table(&self) -> Markup {
         let grid = &self.grid;
         html! { table.short #harms {
@@ -69,11 +76,11 @@ impl ShortAnswer<'_> {
             tbody {
                 @for (row, label) in grid.labels.iter().enumerate() { tr {
                     th scope="row" { (label) }
-                    @for (_, cells) in &grid.columns { (fault_cell(self.table, &cells[row])) }
-                    td { (with_units_joined(&grid.outage_text(row), "\u{a0}")) }
+                    @for (family, cells) in &grid.columns { (fault_cell(self.table, family.word(), &cells[row])) }
+                    td data-label=(OUTAGE) { (with_units_joined(&grid.outage_text(row), "\u{a0}")) }
                 } }
                 @if !self.measured.is_empty() {
-                    tr { th scope="row" { "you have measured" } @for size in &self.measured { td { (size) } } td { "-" } }
+                    tr { th scope="row" { "you have measured" } @for ((family, _), size) in grid.columns.iter().zip(&self.measured) { td data-label=(family.word()) { (size) } } td { "-" } }
                 }
             }
         } }
@@ -86,24 +93,21 @@ fn id_of(heading: &str) -> String {
     Vec::from_iter(words).join("-").to_lowercase()
 }
 
-fn linked_cell(text: &str, tone: Tone, target: Option<String>, remark: Option<String>) -> Markup {
-    html! { td class={ "is-" (class(tone)) } {
-        a class=[(tone != Tone::Neutral).then(|| class(tone))] href=[target.map(|id| format!("#{id}"))] { (with_units_joined(text, "\u{a0}")) }
-        @if let Some(remark) = remark { small.survived { (remark) } }
-    } }
+/// The text of a cell, as a link if it has a `target`.
+fn link(text: &str, tone: Tone, target: Option<String>) -> Markup {
+    let class = (tone != Tone::Neutral).then(|| class(tone));
+    html! { a class=[class] href=[target.map(|id| format!("#{id}"))] { (with_units_joined(text, "\u{a0}")) } }
 }
 
-fn fault_cell(table: &GridTable, cell: &ShortCell<'_>) -> Markup {
-    let survived = cell.survived.map(|runs| match cell.tone {
-        Tone::Bad => format!("its safe side survived {}", counted(runs, "run")),
-        _ => format!("survived {}", counted(runs, "run")),
-    });
-    linked_cell(
-        &cell.text,
-        cell.tone,
-        cell.case.as_ref().and_then(|case| anchor_of_case(table, case)),
-        survived,
-    )
+/// A phone has no room for the columns, and shows the `heading` in the cell.
+fn fault_cell(table: &GridTable, heading: &str, cell: &ShortCell<'_>) -> Markup {
+    let target = cell.case.as_ref().and_then(|case| anchor_of_case(table, case));
+    html! { td class={ "is-" (class(cell.tone)) } data-label=(heading) {
+        (link(&cell.text, cell.tone, target))
+        @if let Some(runs) = cell.survived {
+            small.survived { @if cell.tone == Tone::Bad { "its safe side " } "survived " (counted(runs, "run")) }
+        }
+    } }
 }
 
 fn lock_cell(table: &GridTable, cell: &LockCell) -> Markup {
@@ -111,7 +115,7 @@ fn lock_cell(table: &GridTable, cell: &LockCell) -> Markup {
         Evidence::Run(case) => anchor_of_case(table, case),
         Evidence::ServerLoss => Some(charts::LOST_SERVER.to_owned()),
     });
-    linked_cell(&cell.text, cell.tone, target, None)
+    html! { td class={ "is-" (class(cell.tone)) } { (link(&cell.text, cell.tone, target)) } }
 }
 
 impl Comparison<'_> {
@@ -133,11 +137,11 @@ impl Comparison<'_> {
         }
     }
 
-    fn html(&self, grid: &GridTable, meaning_of_safe: Option<String>) -> Markup {
+    fn html(&self, grid: &GridTable, assumptions: &[String]) -> Markup {
         html! {
             @for first in (0..self.table.locks.len()).step_by(LOCKS_PER_TABLE) { (self.table_from(grid, first)) }
             p.note {
-                "A red cell leads to its run. " (sentence(&meaning_of_safe.unwrap_or_default()))
+                "A red cell leads to its run. " (sentence(&assumptions.join(" ")))
                 " The cost is that of a client without a rival."
             }
             @for shared in &self.shared { p { (sentence(shared)) } }

@@ -1,6 +1,6 @@
 //! The table about the locks themselves, with a column for each.
 
-use crate::formatting::in_words;
+use crate::formatting::{as_set, distinct, in_words};
 use crate::grid::margin;
 use crate::grid::short::{PENDING, is_searched};
 use crate::grid::words::Tone;
@@ -11,6 +11,8 @@ use fencepost_job::{
 use fencepost_sweep::store::StoredMargin;
 
 pub(super) const COMPARISON: &str = "How do the locks differ?";
+/// The label of a row that only locks with different leases have.
+pub(super) const LEASE: &str = "lease";
 const NOT_MEASURED: &str = "not measured";
 
 /// A row about two holders: its label, and the families of faults that it covers.
@@ -33,7 +35,7 @@ pub(super) struct LockRow {
     /// One for each lock.
     pub cells: Vec<LockCell>,
     /// A remark on how to read the cells.
-    pub note: Option<String>,
+    pub note: Option<&'static str>,
 }
 
 pub(super) struct LockCell {
@@ -121,6 +123,14 @@ impl TableBuilder<'_> {
 
     fn design(&self) -> RowGroup {
         let mut rows = vec![self.row("servers", |it| Some(LockCell::plain(it.facts.servers.to_string())))];
+        let lease = |it: &Column<'_>| {
+            let job = it.in_grid.head.job?;
+            let renewed = if job.renewal.is_some() { ", renewed" } else { "" };
+            Some(job.lease.map_or("none".to_owned(), |lease| format!("{}{renewed}", as_set(lease))))
+        };
+        if distinct(self.columns.iter().map(lease)).len() > 1 {
+            rows.push(self.row(LEASE, |it| lease(it).map(LockCell::plain)));
+        }
         if self.columns.iter().any(|it| it.facts.design.is_some()) {
             let stated = |word: Option<&str>| Some(LockCell::plain(word.unwrap_or("not stated")));
             rows.push(self.row("the lock is kept", |it| stated(it.facts.design.map(|it| it.kept.word()))));
@@ -153,9 +163,8 @@ impl TableBuilder<'_> {
             Some(LockCell::of(text, tone).with_run(found.map_or("", |it| &it.case)))
         };
         let finished = self.columns.iter().filter(|it| self.is_final(it.in_grid, families));
-        let margins =
-            finished.filter_map(|it| Some((&*it.answer.name, margin_in(weakest(it.answer, families))?)));
-        LockRow { note: margin::tie(&Vec::from_iter(margins)), ..self.row(label, cell) }
+        let margins = Vec::from_iter(finished.filter_map(|it| margin_in(weakest(it.answer, families))));
+        LockRow { note: margin::tie(&margins), ..self.row(label, cell) }
     }
 
     fn fencing(&self) -> RowGroup {
@@ -173,7 +182,7 @@ impl TableBuilder<'_> {
         let mut losses = self.columns.iter().flat_map(|it| &it.facts.server_loss);
         let has_percentile = losses.any(|loss| loss.nine_of_ten().is_some());
         let lost_server = LockRow {
-            note: has_percentile.then(|| "≤ holds for 9 of 10 runs".to_owned()),
+            note: has_percentile.then_some("≤ holds for 9 of 10 runs"),
             ..self.row("after a server is lost", |it| it.facts.server_loss.as_ref().map(server_loss))
         };
         let rows = vec![lost_server, self.row("after the holder dies", |it| self.dead_holder(it))];
@@ -205,7 +214,8 @@ impl TableBuilder<'_> {
 pub(super) fn weakest<'a>(lock: &'a RowAnswer, families: &[FaultFamily]) -> Option<&'a FamilyMargin> {
     let all = || lock.two_holders.iter().filter(|it| families.contains(&it.faults));
     let least = all().map(|it| it.tolerated.clone()).fold(Tolerated::All, Tolerated::least);
-    all().find(|it| it.tolerated == least)
+    // If one margin is still moving, the least of two can be a mixture of both.
+    all().find(|it| it.tolerated == least).or_else(|| all().find(|it| it.tolerated.is_moving()))
 }
 
 pub(super) fn margin_in(found: Option<&FamilyMargin>) -> Option<&StoredMargin> {

@@ -77,7 +77,7 @@ fn lock_table(Comparison { table, .. }: &Comparison<'_>) -> String {
         let empty = std::iter::repeat_n("", table.locks.len());
         lines.extend(group.question.map(|question| row([question].into_iter().chain(empty))));
         for line in &group.rows {
-            let note = line.note.as_ref().map(|note| format!(" ({note})")).unwrap_or_default();
+            let note = line.note.map(|note| format!(" ({note})")).unwrap_or_default();
             let label = format!("{}{}{note}", if group.question.is_some() { "… " } else { "" }, line.label);
             lines.push(row([&*label].into_iter().chain(line.cells.iter().map(|cell| &*cell.text))));
         }

@@ -34,7 +34,7 @@ use fencepost_explore::grid::{FaultFamily, GridTable};
 use fencepost_job::{FaultHeadroom, HazardFacts, JobAnswer, JobKind, Pick};
 use fencepost_model::Gate;
 use fixes::Code;
-use lock_table::{Evidence, LockTable};
+use lock_table::{Evidence, LEASE, LockTable};
 
 const LIMITS: &str = "What sets each limit?";
 const WARNINGS: &str = "What should you know about the library?";
@@ -139,6 +139,15 @@ impl<'a> ShortAnswer<'a> {
     fn settings_about(&self, topics: &[&str]) -> Option<String> {
         let facts = self.settings().into_iter().filter(|(topic, _)| topics.contains(topic));
         facts.map(|(_, fact)| fact).reduce(|all, fact| format!("{all}, {fact}"))
+    }
+
+    /// The numbers from which the margins follow, as far as the table does not have them.
+    fn numbers(&self) -> Option<String> {
+        self.settings_about(match &self.locks {
+            None => &["lease", "renewal", "work", "servers"],
+            Some(locks) if locks.table.rows().any(|row| row.label == LEASE) => &["work"],
+            Some(_) => &["lease", "renewal", "work"],
+        })
     }
 
     /// `None` if the stored run is too old to have its largest faults.
@@ -309,7 +318,7 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
 fn ties(grid: &ShortGrid<'_>, job: &JobAnswer) -> Vec<String> {
     let of_column = |(family, cells): &(FaultFamily, Vec<ShortCell<'_>>)| {
         let named = job.rows.iter().zip(cells).filter(|(row, _)| row.cure_of.is_none());
-        let margins = Vec::from_iter(named.filter_map(|(row, cell)| Some((&*row.name, &cell.margin?.0))));
+        let margins = Vec::from_iter(named.filter_map(|(_, cell)| Some(&cell.margin?.0)));
         Some(format!("Under {}, {}.", family.word(), tie(&margins)?))
     };
     grid.columns.iter().filter_map(of_column).collect()

@@ -30,9 +30,9 @@ impl Verdict {
                 "Correct data: {}.",
                 reasons(job, &picks.correct_data, "protected the data in every run")
             ));
+            sentences.extend(situation(job, &data));
             let is_fenced = data.iter().any(|row| row.guarded_by == Some(Fix::Fence));
             sentences.extend(is_fenced.then(|| HOW_TO_FENCE.to_owned()));
-            sentences.extend(situation(job, &data));
         } else if job.kind.has_data() || work.is_empty() {
             sentences.push(why_none(table, job));
         }

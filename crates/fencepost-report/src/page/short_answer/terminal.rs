@@ -67,9 +67,7 @@ fn verdict(answer: &ShortAnswer<'_>, loaded: &LoadedRun) -> String {
 
 /// The job, and the numbers from which its margins follow.
 fn opening(answer: &ShortAnswer<'_>) -> String {
-    let servers = if answer.locks.is_some() { "" } else { "servers" };
-    let numbers = answer.settings_about(&["lease", "renewal", "work", servers]);
-    let sentences = [answer.job.map(assumed::job), numbers.map(|it| format!("Settings: {it}."))];
+    let sentences = [answer.job.map(assumed::job), answer.numbers().map(|it| format!("Settings: {it}."))];
     sentences.iter().flatten().map(|it| line(it)).collect()
 }
 
@@ -97,7 +95,7 @@ fn lock_table(table: &LockTable<'_>, width: usize) -> String {
                 None => (row.label.to_owned(), HEAD),
             };
             lines.push(TableLine::Cells(label, row.cells.iter().map(painted).collect()));
-            let note = row.note.as_ref().map(|note| wrapped("    ", "    ", &format!("({note})"), WIDTH));
+            let note = row.note.map(|note| wrapped("    ", "    ", &format!("({note})"), WIDTH));
             lines.extend(note.map(|note| TableLine::Text(paint(MUTED, note.trim_end()))));
         }
     }

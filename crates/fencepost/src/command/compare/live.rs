@@ -2,7 +2,7 @@
 
 use super::CompareArgs;
 use crate::command::outcome::SweepResults;
-use crate::output::{is_stdout_closed, print, print_data, print_stderr, terminal_width};
+use crate::output::{for_stderr, is_stdout_closed, print, print_data, print_stderr, terminal_width};
 use crate::progress::Progress;
 use fencepost_job::{JobEvent, Workbench};
 use fencepost_report::page::table_so_far;
@@ -34,7 +34,8 @@ impl<'a> LiveOutput<'a> {
             JobEvent::Searches { done, of } => self.progress.count("searches", done, of),
             JobEvent::Cells(so_far) if !self.args.is_json() && self.progress.is_visible() => {
                 let (table, answer) = so_far();
-                self.progress.show_above(&table_so_far(&table, &answer, terminal_width()));
+                let lines = table_so_far(&table, &answer, terminal_width());
+                self.progress.show_above(&for_stderr(&lines));
             }
             JobEvent::Cells(_) => {}
             JobEvent::FurtherRuns { done, of } => self.progress.count("trials", done, of),

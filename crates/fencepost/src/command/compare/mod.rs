@@ -48,7 +48,7 @@ pub(crate) struct CompareArgs {
     ///
     /// - row: reads one existing row or document, and writes it back
     ///
-    /// - repeatable: doing it twice is harmless, as with a clean-up, a cache refill or a reconciler
+    /// - repeatable: doing it twice, even at the same time, is harmless, as with a clean-up, a cache refill or a reconciler
     ///
     /// - create: checks that a record is missing, and inserts it
     ///
