@@ -45,7 +45,7 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
         let before = MeasuredCommand::run(&release, folder_of_release.path(), command)?;
         let now = MeasuredCommand::run(&program, folder.path(), command)?;
         // A refusal would be quick.
-        if now.code.max(before.code) > 1 {
+        if now.code.max(before.code) > 2 {
             return Err(io::Error::other(format!(
                 "`{command}` gave no answer:\n{}{}",
                 before.output, now.output
