@@ -222,9 +222,16 @@ impl<'a> Runner<'a> {
         let run = runs[0].1.clone();
         // Courses take much memory, and the survey watches again the few recordings whose courses it needs.
         let trial = Trial::of(candidate, runs, false);
-        let outcome = self.note(candidate, trial, Purpose::Watch);
-        self.outcomes.insert(candidate.key(), outcome);
+        self.remember(candidate, trial, Purpose::Watch);
         Ok(run)
+    }
+
+    /// Every run goes through here, so that attacks start from its near miss too.
+    fn remember(&mut self, candidate: &Candidate, trial: Trial, purpose: Purpose) {
+        let outcome = self.note(candidate, trial, purpose);
+        if self.outcomes.insert(candidate.key(), outcome).is_none() {
+            self.tried.push(candidate.clone());
+        }
     }
 
     fn trials(&mut self, batch: &[&Candidate], purpose: Purpose) -> Vec<Result<Trial, String>> {
@@ -282,10 +289,7 @@ impl<'a> Runner<'a> {
             }
             let trials = self.trials(batch, purpose);
             for (candidate, trial) in batch.iter().zip(trials).take_while(|_| !self.stop.is_raised()) {
-                let outcome = self.note(candidate, trial?, purpose);
-                if self.outcomes.insert(candidate.key(), outcome).is_none() {
-                    self.tried.push((*candidate).clone());
-                }
+                self.remember(candidate, trial?, purpose);
             }
         }
         Ok(())
