@@ -4,7 +4,7 @@
 use super::faults::{duration, hits_client};
 use super::starts::Turn;
 use fencepost_check::measure::{Overrun, Overruns};
-use fencepost_model::{Access, Instant, Plan, PointKind, ProcessRole, Span};
+use fencepost_model::{Access, Fault, Instant, Plan, PointKind, ProcessRole, Span};
 use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
 use fencepost_sweep::Harm;
 
@@ -68,14 +68,25 @@ impl Latecomer {
             Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
         };
         let just_in_time = all.into_iter().filter_map(arrival);
-        let at_grant = just_in_time.clone().map(|(harm, _)| (harm, self.finds_lease));
+        let at_grant =
+            just_in_time.clone().map(|(harm, _)| (harm, on_own_clock(self.finds_lease, plan, began)));
         just_in_time.chain(at_grant).collect()
     }
 }
 
 /// A latecomer stays clear of a fault of the servers.
 fn in_time(arrival: Span, plan: &Plan, began: Option<Instant>) -> Span {
-    arrival.max(fault_ends(plan, began, false)).max(JUST)
+    let arrival = arrival.max(fault_ends(plan, began, false));
+    on_own_clock(arrival, plan, began).max(JUST)
+}
+
+/// A latecomer times its arrival with its own clock, which drifts the other way if the plan's last fault is opposed.
+fn on_own_clock(time: Span, plan: &Plan, began: Option<Instant>) -> Span {
+    let fault = plan.faults.last().map(|fault| &fault.what);
+    let Some((&Fault::Drift { ppm, opposed: true, .. }, began)) = fault.zip(began) else { return time };
+    let drifting = time.saturating_sub(began.since(Instant::START));
+    let error = drifting.millionths(ppm.unsigned_abs().into());
+    if ppm < 0 { time + error } else { time.saturating_sub(error) }
 }
 
 /// The end of the plan's last fault if that hits a client, or else if it hits servers. Otherwise zero.
