@@ -19,6 +19,8 @@ pub(super) struct LeaderState<M: StateMachine> {
     /// Confirmed reads, each with the log index that has to be applied before it is answered.
     confirmed: Vec<(u64, ReplyTo, M::Query)>,
     watches: Vec<Watcher<M::Watch>>,
+    /// The applied index at which all watches were checked, and their first time-out. `None` after a new watch.
+    quiet_watches: Option<(u64, Mono)>,
     pub deadlines: Deadlines<M::Deadline>,
     /// The leader lease: the period in which the other members will not elect another leader.
     lease: Option<Lease>,
@@ -74,6 +76,7 @@ impl<M: StateMachine> LeaderState<M> {
             rounds_begun: 0,
             confirmed: Vec::new(),
             watches: Vec::new(),
+            quiet_watches: None,
             deadlines: Deadlines::new(),
             lease: None,
         }
@@ -161,10 +164,14 @@ impl<M: StateMachine> LeaderState<M> {
 
     pub fn add_watch(&mut self, from: ReplyTo, watch: M::Watch, until: Mono) {
         self.watches.push(Watcher { from, watch, until, checked: None });
+        self.quiet_watches = None;
     }
 
     /// Answers the watches whose event has happened or whose time is over.
     pub fn answer_watches(&mut self, world: &mut ServerContext<'_>, machine: &M, applied: u64, now: Mono) {
+        if self.quiet_watches.is_some_and(|(checked, until)| checked == applied && now < until) {
+            return;
+        }
         self.watches.retain_mut(|Watcher { from, watch, until, checked }| {
             let has_changed = checked.replace(applied) != Some(applied);
             let answer: LogAnswerOf<M> = match has_changed.then(|| machine.watch(watch)).flatten() {
@@ -175,6 +182,8 @@ impl<M: StateMachine> LeaderState<M> {
             world.reply(from, answer);
             false
         });
+        let first_time_out = self.watches.iter().map(|watcher| watcher.until).min();
+        self.quiet_watches = first_time_out.map(|until| (applied, until));
     }
 
     /// Clears the leader's state, and tells waiting clients that this member no longer leads. `keeps_timers`
