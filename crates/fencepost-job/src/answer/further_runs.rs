@@ -59,8 +59,8 @@ impl JobAnswer {
                     lock()[index].widenings.extend(widening);
                 }
                 Task::MakeSafe(family) => {
-                    let settings = widener.safe_settings(family);
-                    lock()[index].safe_settings.extend(settings);
+                    let setting = widener.safe_setting(family);
+                    lock()[index].safe_settings.extend(setting);
                 }
                 Task::ShortenOutage => {
                     let shorter = widener.shorter_outage();

@@ -1,4 +1,4 @@
-//! Finds the settings with which a kind of fault no longer gives a lock two holders.
+//! Finds a setting with which a kind of fault no longer gives a lock two holders.
 
 use super::widening::Widener;
 use crate::changes::steps::Steps;
@@ -24,8 +24,8 @@ pub struct SafeSetting {
 }
 
 impl Widener<'_> {
-    /// Tries each other value of the flags and words. A longer time only moves a margin.
-    pub fn safe_settings(&self, faults: FaultFamily) -> Vec<SafeSetting> {
+    /// Tries each other value of the flags and words, until one is safe. A longer time only moves a margin.
+    pub fn safe_setting(&self, faults: FaultFamily) -> Option<SafeSetting> {
         let (table, lock) = (&self.job.table, self.job.in_grid(self.row));
         let mut cells = table.family(lock, faults);
         if faults == FaultFamily::Partition {
@@ -44,12 +44,12 @@ impl Widener<'_> {
         let changed = changes.filter_map(|change| Some((steps.with(std::slice::from_ref(&change))?, change)));
         let promising =
             changed.filter(|(row, _)| failing.iter().all(|plan| self.helps(row, plan, is_spared)));
-        let safe = promising.take(MOST_SEARCHES).filter(|(row, _)| {
+        let safe = promising.take(MOST_SEARCHES).find(|(row, _)| {
             let is_all = |tolerated: &Tolerated| *tolerated == Tolerated::All;
             self.job.tolerated_in(cells.clone(), row, GuardedHarm::TwoHolders, is_all).is_some()
                 && self.job.what_if.works(row)
         });
-        safe.map(|(_, change)| self.setting(faults, change)).collect()
+        safe.map(|(_, change)| self.setting(faults, change))
     }
 
     fn setting(&self, faults: FaultFamily, change: SuggestedChange) -> SafeSetting {
