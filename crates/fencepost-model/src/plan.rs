@@ -110,6 +110,9 @@ pub struct DiskPlan {
 pub struct MachineDisk {
     pub name: String,
     pub sync: Span,
+    /// The time from which it has that speed; `None` if it has it from the start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub since: Option<Span>,
 }
 
 impl DiskPlan {

@@ -65,7 +65,8 @@ fn machine_disk(section: &Section<'_>, targets: &Targets, errors: &mut Diagnosti
     let name = targets.machine(&section.required_word("name", errors)?, errors);
     section.require("sync", errors)?;
     let sync = section.span("sync", errors)?;
-    Some(MachineDisk { name: name?, sync })
+    let since = section.span("since", errors);
+    Some(MachineDisk { name: name?, sync, since })
 }
 
 /// Returns the largest drift in parts per million and the largest skew, in either direction.

@@ -246,7 +246,7 @@ fn note_edited_ranges(file: &mut Table, plan: &Plan, drawn: &Plan) {
     let (latency, work) = (&plan.network.latency, &plan.workload);
     let (usual, share) = (&drawn.workload, |millionths: u32| Value::from(format!("{millionths}ppm")));
     let links = Value::try_from(&plan.network.links).expect("a link has only names and a time");
-    let disks = Value::try_from(&plan.disk.machines).expect("a disk has only a name and a time");
+    let disks = Value::try_from(&plan.disk.machines).expect("a disk has only a name and times");
     let locks = if work.takes > 1 { "takes" } else { "locks" };
     for (table, key, value) in [
         ("network", "latency", (*latency != drawn.network.latency).then(|| range(latency))),

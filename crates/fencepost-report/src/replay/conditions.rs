@@ -1,27 +1,31 @@
 //! Describes the conditions of a run that are no faults, but on which its times depend.
 
 use crate::formatting::{distinct, in_words, list};
-use fencepost_model::{Link, Plan, Span};
+use fencepost_model::{Link, MachineDisk, Plan, Span};
 
 pub(super) fn sentences(plan: &Plan) -> Vec<String> {
     let links = &plan.network.links;
     let period = |link: &Link| (link.since, link.latency);
     let of_period = |(since, latency): (Option<Span>, Span)| {
         let same = Vec::from_iter(links.iter().filter(|link| period(link) == (since, latency)));
-        let subject =
-            since.map_or("Messages".to_owned(), |time| format!("After {}, messages", in_words(time)));
-        format!("{subject} took {} {}.", in_words(latency), ways(&same))
+        format!("{} took {} {}.", subject("Messages", since), in_words(latency), ways(&same))
     };
     let mut all = Vec::from_iter(distinct(links.iter().map(period)).into_iter().map(of_period));
     let disks = &plan.disk.machines;
-    all.extend(distinct(disks.iter().map(|disk| disk.sync)).into_iter().map(|sync| {
-        let names = disks.iter().filter(|disk| disk.sync == sync).map(|disk| &disk.name);
-        format!("Syncs took {} on {}.", in_words(sync), list(names))
+    let period = |disk: &MachineDisk| (disk.since, disk.sync);
+    all.extend(distinct(disks.iter().map(period)).into_iter().map(|(since, sync)| {
+        let names = disks.iter().filter(|disk| period(disk) == (since, sync)).map(|disk| &disk.name);
+        format!("{} took {} on {}.", subject("Syncs", since), in_words(sync), list(names))
     }));
     all.extend(plan.workload.first_work_ends.map(|end| {
         format!("The first holder worked until {}, which stands for a queue of clients.", in_words(end))
     }));
     all
+}
+
+/// Such as `Syncs`, or `After 2 s, syncs`.
+fn subject(noun: &str, since: Option<Span>) -> String {
+    since.map_or(noun.to_owned(), |time| format!("After {}, {}", in_words(time), noun.to_lowercase()))
 }
 
 /// Such as `from c1 to node-2 and resource; from resource to c1`.

@@ -153,6 +153,7 @@ pub const MACHINE_DISK: TableSpec = TableSpec {
     keys: &[
         key("name", Word(WordKind::Name), REQUIRED, "the machine, such as `node-3`"),
         key("sync", ANY_TIME, REQUIRED, "the time that each sync takes"),
+        key("since", ANY_TIME, ABSENT, "the time from which it has this speed, if not from the start"),
     ],
 };
 

@@ -2,7 +2,7 @@
 
 use super::{Notification, ScheduledStep, WorldState};
 use crate::machine::{machine_of, process_on};
-use fencepost_model::{DrawPurpose, MachineId, PointKind, ProcessId};
+use fencepost_model::{DrawPurpose, Instant, MachineId, PointKind, ProcessId};
 
 impl WorldState {
     pub fn begin_sync(&mut self, process: ProcessId, ticket: u32) {
@@ -22,7 +22,9 @@ impl WorldState {
         let disk = &mut self.machines[machine].disk;
         let Some(slower) = disk.slowness() else { return disk.stuck.push(number) };
         let name = &self.plan.machines[machine.index()].name;
-        let of_machine = self.plan.disk.machines.iter().rfind(|it| it.name == *name).map(|it| it.sync);
+        let periods = self.plan.disk.machines.iter().filter(|it| it.name == *name);
+        let begun = periods.filter(|it| it.since <= Some(self.now.since(Instant::START)));
+        let of_machine = begun.max_by_key(|it| it.since).map(|it| it.sync);
         let takes = of_machine.or(self.plan.disk.sync.constant_value()).unwrap_or_else(|| {
             let process = process_on(machine);
             let origin = self.draws.origins.process(process, self.machines[process].incarnation, 5);
