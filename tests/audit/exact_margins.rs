@@ -1,7 +1,7 @@
 //! Holds the cells for two holders against the exact margins of the four locks.
 
 use super::answer::{Flaw, TOLERANCE};
-use super::protocols::{Design, designs};
+use super::protocols::{Design, Protocol, designs};
 use crate::support::job::row;
 use crate::support::{CATALOGUE, env_number};
 use fencepost::StopFlag;
@@ -124,6 +124,31 @@ fn audit(seed: u64, count: u64) {
 #[ignore = "needs the gate"]
 fn the_cells_are_exact_for_a_sample_of_designs() {
     audit(env_number("AUDIT_SEED").unwrap_or(1), 12);
+}
+
+/// In each of these, a few milliseconds decide the cell.
+#[test]
+#[ignore = "needs the gate"]
+fn the_cells_are_exact_where_little_time_is_spare() {
+    let quorum = Design {
+        protocol: Protocol::Quorum,
+        lease: 3.0,
+        work: 0.0,
+        renew: None,
+        servers: Some(3),
+        latency: 0.02,
+    };
+    let designs = [
+        // Only a recorded run shows that the holder outlasts its lock.
+        Design { work: 2.809, ..quorum },
+        // A slow sync holds up the renewal.
+        Design { lease: 1.0, work: 1.134, renew: Some(0.5), ..quorum },
+        // The worst step escapes by the luck of the rival's polls.
+        Design { work: 1.445, renew: Some(0.75), latency: 0.1, ..quorum },
+        // The rival's own clock drifts while it waits for its moment.
+        Design { protocol: Protocol::Raft, work: 2.305, latency: 0.1, ..quorum },
+    ];
+    assert_eq!(each_in_parallel(&designs, threads(None), flaws), [[], [], [], []]);
 }
 
 #[test]

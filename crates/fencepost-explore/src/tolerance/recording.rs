@@ -18,6 +18,8 @@ use std::sync::Arc;
 pub(super) const CHOICES: u64 = 4;
 /// The time within which servers are taken to have elected a leader, when a latecomer is recorded.
 const FIRST_GRANT: Span = Span::from_secs(5);
+/// The messages of a call on a new connection: a handshake, the request and its answer.
+const FIRST_CALL_MESSAGES: u64 = 4;
 
 /// Records one run, and returns the tenure in it that faults strike.
 pub(super) fn record(runner: &mut Runner<'_>, seed: u64, recipe: Recipe) -> Result<Tenure, String> {
@@ -40,6 +42,13 @@ pub(super) fn record_with_run(
     }
     if rivals == Rivals::AtGrant {
         world = Arc::new(world.with_arrival(Turn::all_in(&run)[0].first_vote(&run)));
+        run = runner.record(&Candidate::unaimed(world.clone(), faults.clone()))?;
+    }
+    if let (Speed::SlowRenewal(_), Some(renewal)) = (speed, runner.target.variant.renewal()) {
+        let granted = Turn::all_in(&run)[0].granted.since(Instant::START);
+        let first_call = world.plan.network.longest_latency().saturating_mul(FIRST_CALL_MESSAGES);
+        let during = granted..granted + renewal + first_call;
+        world = Arc::new(world.changed(|plan| runner.stage.slow_down_disks(plan, during)));
         run = runner.record(&Candidate::unaimed(world.clone(), faults))?;
     }
     let turns = Turn::all_in(&run);

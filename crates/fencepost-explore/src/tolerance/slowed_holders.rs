@@ -11,10 +11,11 @@ use super::tenure::Tenure;
 const RACES: u64 = 16;
 
 /// A tenure for each corner of the layouts. A holder that renews also meets a network that turns slow, and that tenure
-/// counts if it leaves less of the lease.
+/// counts if it leaves less of the lease. One that has lost a vote has the oldest lease, so slow disks hold up its renewal.
 pub(super) fn record_all(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
     let mut all: Vec<Tenure> = Vec::new();
     let has_votes = runner.target.variant.server_count() > 1;
+    let renews = runner.target.variant.renewal().is_some();
     for layout in Layout::CORNERS.into_iter().filter(|it| has_votes || !it.splits_votes) {
         let speed = Speed::ByLink(layout);
         let may_lose_vote = has_votes && layout == Layout::LATE_REQUESTS;
@@ -24,8 +25,12 @@ pub(super) fn record_all(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String>
         let tenure = slowed(runner, seed, Recipe { speed, work: Work::Longest, rivals })?;
         let is_new = |new: &Tenure| all.iter().all(|it| it.world.plan.network != new.world.plan.network);
         all.extend(tenure.filter(is_new));
+        if renews && lost_vote.is_some() {
+            let recipe = Recipe { speed: Speed::SlowRenewal(layout), work: Work::Longest, rivals };
+            all.extend(slowed(runner, seed, recipe)?);
+        }
     }
-    if runner.target.variant.renewal().is_some() {
+    if renews {
         for layout in Layout::ONCE_HELD {
             let recipe =
                 Recipe { speed: Speed::OnceHeld(layout), work: Work::Longest, rivals: Rivals::Latecomer(1) };

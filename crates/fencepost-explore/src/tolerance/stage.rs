@@ -3,9 +3,11 @@
 use super::ends::exchange;
 use super::faults::{duration, is_crash};
 use super::layout::Layout;
+use crate::axis::server_machines;
 use crate::search::{SearchTarget, names_any_client};
 use fencepost_model::{Distribution, Fault, Link, MachineDisk, Placement, Plan, PlannedFault, Span};
 use std::collections::BTreeSet;
+use std::ops::Range;
 
 /// The number of owners in a crowd, beside those that a fault names or the lock admits at once.
 const CROWD: usize = 10;
@@ -41,6 +43,8 @@ pub(super) enum Speed {
     ByLink(Layout),
     /// Everything is fastest until the first grant. Then the links are as in `ByLink`.
     OnceHeld(Layout),
+    /// As `ByLink`, but all disks are slowest from the first grant until its first renewal has begun.
+    SlowRenewal(Layout),
 }
 
 pub(super) struct Stage {
@@ -165,11 +169,22 @@ impl Stage {
             .extend(links.into_iter().map(|link| Link { since: link.since.max(since), ..link }));
     }
 
-    /// Sets the times of a plan that has those of the scenario. Only a run shows when the links of `OnceHeld` turn slow.
+    /// Makes the fast disks of the servers slowest during this time.
+    pub fn slow_down_disks(&self, plan: &mut Plan, during: Range<Span>) {
+        let periods = [(during.start, self.written.disk.sync.max()), (during.end, plan.disk.sync.max())];
+        let is_fast = |name: &&str| plan.disk.machines.iter().all(|disk| disk.name != *name);
+        let names = Vec::from_iter(server_machines(plan).filter(is_fast).map(str::to_owned));
+        for (since, sync) in periods {
+            let disk = |name: &String| MachineDisk { name: name.clone(), sync, since: Some(since) };
+            plan.disk.machines.extend(names.iter().map(disk));
+        }
+    }
+
+    /// Sets the times of a plan that has those of the scenario. Only a run shows when links or disks turn slow later.
     pub fn set_speed(&self, plan: &mut Plan, speed: Speed) {
-        if let Speed::ByLink(layout) = speed {
+        if let Speed::ByLink(layout) | Speed::SlowRenewal(layout) = speed {
             self.slow_down(plan, layout, None);
-            let slow_disk = |name| MachineDisk { name, sync: self.written.disk.sync.max() };
+            let slow_disk = |name| MachineDisk { name, sync: self.written.disk.sync.max(), since: None };
             // A later entry counts, so the scenario's own stay in force.
             let slow_disks = layout.slow_disks(plan).into_iter().map(slow_disk);
             plan.disk.machines.splice(0..0, slow_disks);
@@ -215,7 +230,7 @@ impl Speed {
             Speed::Uneven if times.min() < times.max() => Distribution::uniform(times.min(), times.max()),
             Speed::Drawn | Speed::Uneven => times.clone(),
             Speed::Slowest => Distribution::constant(times.max()),
-            Speed::Fastest | Speed::ByLink(_) | Speed::OnceHeld(_) => {
+            Speed::Fastest | Speed::ByLink(_) | Speed::OnceHeld(_) | Speed::SlowRenewal(_) => {
                 Distribution::constant(times.min().max(SHORTEST_STEP).min(times.max()))
             }
         }

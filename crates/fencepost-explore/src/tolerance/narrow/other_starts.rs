@@ -16,6 +16,8 @@ const SHIFTS: [i64; 4] = [2, 3, 6, 16];
 const LUCKS: u64 = 12;
 /// The most times that the lead gets so many tenures.
 const ROUNDS_OF_LUCK: u64 = 12;
+/// The most suspects that get such tenures too.
+const LUCKY_SUSPECTS: usize = 8;
 
 impl Narrower<'_, '_> {
     pub(super) fn at_all_starts(
@@ -25,7 +27,7 @@ impl Narrower<'_, '_> {
         suspects: &[Candidate],
     ) -> Result<Edge, String> {
         edge = self.confirmed(edge, kind, suspects)?;
-        edge = self.with_other_luck(edge, kind)?;
+        edge = self.with_other_luck(edge, kind, suspects)?;
         let can_move = kind != FaultKind::Drift && !self.runner.target.variant.kind.is_real();
         if !can_move || self.runner.count(&edge.lead, kind) > 1 {
             return Ok(edge);
@@ -40,47 +42,59 @@ impl Narrower<'_, '_> {
     }
 
     /// Tries the lead's fault in further tenures of each slowed holder. Only the luck of ballots and polls then holds up a
-    /// rival. The lead's own kind of tenure gets more of them, for as long as that luck may hide a part of the margin.
-    fn with_other_luck(&mut self, mut edge: Edge, kind: FaultKind) -> Result<Edge, String> {
-        let is_slowed = |recipe: &Recipe| matches!(recipe.speed, Speed::ByLink(_) | Speed::OnceHeld(_));
+    /// rival. Suspects that have escaped only by such luck are tried in their own kind of tenure. So is the lead, for as
+    /// long as that luck may hide a part of the margin.
+    fn with_other_luck(
+        &mut self,
+        mut edge: Edge,
+        kind: FaultKind,
+        suspects: &[Candidate],
+    ) -> Result<Edge, String> {
         let recipes = self.tenures.all.iter().filter_map(|tenure| tenure.world.recipe);
         for recipe in recipes.filter(is_slowed) {
-            edge = self.in_further_tenures(edge, kind, recipe, 0)?;
+            let all = self.in_further_tenures(&edge.lead, recipe, 0)?;
+            edge = self.confirmed(edge, kind, &all)?;
+        }
+        let lucky = suspects.iter().filter_map(|it| Some((it, self.lucky_recipe(it, edge.safe, kind)?)));
+        for (suspect, recipe) in Vec::from_iter(lucky.take(LUCKY_SUSPECTS)) {
+            let all = self.in_further_tenures(suspect, recipe, 0)?;
+            edge = self.confirmed(edge, kind, &all)?;
         }
         for round in 1..ROUNDS_OF_LUCK {
-            let recipe = edge.lead.world.recipe.filter(|it| is_slowed(it) && self.rests_on_luck(&edge, kind));
-            let Some(recipe) = recipe else { break };
-            edge = self.in_further_tenures(edge, kind, recipe, round)?;
+            let Some(recipe) = self.lucky_recipe(&edge.lead, edge.safe, kind) else { break };
+            let all = self.in_further_tenures(&edge.lead, recipe, round)?;
+            edge = self.confirmed(edge, kind, &all)?;
         }
         Ok(edge)
     }
 
+    /// The candidate's fault at the same step of other tenures. Empty unless it has one fault, which is aimed.
     fn in_further_tenures(
         &mut self,
-        edge: Edge,
-        kind: FaultKind,
+        candidate: &Candidate,
         recipe: Recipe,
         round: u64,
-    ) -> Result<Edge, String> {
-        if edge.lead.aim.is_none() || edge.lead.faults.len() > 1 {
-            return Ok(edge);
-        }
+    ) -> Result<Vec<Candidate>, String> {
         let mut all = Vec::new();
+        if candidate.aim.is_none() || candidate.faults.len() > 1 {
+            return Ok(all);
+        }
         for number in round * LUCKS..(round + 1) * LUCKS {
             let Some(tenure) = tenure_with_luck(self.runner, recipe, number)? else { continue };
-            all.extend(at_same_step(self.runner, &tenure, &edge.lead, number as usize, self.question.sizes));
+            all.extend(at_same_step(self.runner, &tenure, candidate, number as usize, self.question.sizes));
         }
-        self.confirmed(edge, kind, &all)
+        Ok(all)
     }
 
-    /// Whether the holder outlasts its lock noticeably at the safe size.
-    fn rests_on_luck(&self, edge: &Edge, kind: FaultKind) -> bool {
-        let at_safe = self.runner.resized(&edge.lead, kind, edge.safe);
+    /// The candidate's recipe, if its holder is slowed and outlasts its lock noticeably at the safe size.
+    fn lucky_recipe(&self, candidate: &Candidate, safe: u64, kind: FaultKind) -> Option<Recipe> {
+        let recipe = candidate.world.recipe.filter(is_slowed)?;
+        let at_safe = self.runner.resized(candidate, kind, safe);
         let overrun = self.runner.known(&at_safe).map_or(Span::ZERO, |it| it.belief_overrun);
         // A drift of both clocks moves the end of the work by up to twice its share of the lease.
         let as_time = |drift: u64| self.runner.target.lease().millionths(2 * drift).0;
-        let margin = if kind == FaultKind::Drift { as_time(edge.safe) } else { edge.safe };
-        overrun.0 > margin / NOTICEABLE
+        let margin = if kind == FaultKind::Drift { as_time(safe) } else { safe };
+        (overrun.0 > margin / NOTICEABLE).then_some(recipe)
     }
 
     /// Begins the lead's last fault earlier and later, for as long as that moves the edge. Its best start can lie between
@@ -96,4 +110,8 @@ impl Narrower<'_, '_> {
             }
         }
     }
+}
+
+fn is_slowed(recipe: &Recipe) -> bool {
+    matches!(recipe.speed, Speed::ByLink(_) | Speed::OnceHeld(_) | Speed::SlowRenewal(_))
 }
