@@ -13,6 +13,7 @@ const PARSE_ONLY: &[(&str, &str)] = &[
     ("compare redis redlock quorum raft --lease 30s --work 20s", "tests/search/grid.rs runs the guide"),
     ("compare lock.toml", "tests/jobs/guard.rs"),
     ("verify redlock", "tests/search/grid.rs runs the guide"),
+    ("verify redlock --effort 0.1", "`documented_output_matches_the_real_output` runs it"),
     ("compare scenarios/team/designs.toml", "tests/reports/suites.rs compares a file of designs"),
     ("shrink gc-pause/orders@data", "tests/search/grid.rs runs the guide"),
     ("compare mine", "tests/locks/own_locks.rs builds a project with that lock"),
