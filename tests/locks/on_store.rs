@@ -70,6 +70,14 @@ fn verify_finds_a_lease_whose_timer_starts_after_the_last_answer() {
     project().run("verify late-timer --first --effort 0.02").expect(1, &["exclusive-belief"]);
 }
 
+#[test]
+#[ignore = "needs the gate"]
+fn the_verdict_on_the_data_admits_an_update_that_a_limit_loses() {
+    let text = project().run("verify lease-fenced --effort 0.06").expect(0, &["an update was lost"]);
+    let verdict = Vec::from_iter(text.split_whitespace()).join(" ");
+    assert!(verdict.contains("only a holder's own write that arrived twice damaged it"), "{text}");
+}
+
 const LATE_RELEASE: &str = "title = 'Late'\nseeds = 3\nlength = '12s'\nsettings = { ttl = '2s' }\nclients.count = 4\n\
     workload = { hold = '900ms', think = '0s' }\n[[fault]]\n\
     at-point = { kind = 'send', message = 'release', who = 'c1', nth = 2 }\n\

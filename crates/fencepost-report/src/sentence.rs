@@ -147,7 +147,9 @@ fn overlap_sentence(property: &str, evidence: &Evidence, roster: &Roster) -> Str
         Some(until) => format!("for {} ({began} to {})", until.since(*from).in_seconds(), until.in_seconds()),
         None => format!("from {began} to the end of the run"),
     };
-    if property == property_name::EXCLUSIVE_GRANT {
+    if property == property_name::EXCLUSIVE_GRANT && first_owner == second_owner {
+        format!("{first} had two grants of `{lock}` at the same time {time}")
+    } else if property == property_name::EXCLUSIVE_GRANT {
         format!("`{lock}` was granted to {first} and to {second} at the same time {time}")
     } else if *until == Some(*from) {
         format!("{second} got `{lock}` at {began}, while {first} still thought that it held it")

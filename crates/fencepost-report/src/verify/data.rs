@@ -46,12 +46,16 @@ impl LockAnswer {
             let faults = distinct(limits().filter(|it| it.harm() == harm).map(|it| &it.fault));
             return not_safe(harm, &format!("after {}", some_of(faults)));
         }
+        let spared = match self.limits.iter().any(is_own_duplicate) {
+            true => "only a holder's own write that arrived twice damaged it",
+            false => "no run damaged it",
+        };
         let gap = match self.assumed_for_data.as_deref() {
             _ if self.has_failed() => "mend what failed first".to_owned(),
             _ if !self.unclear().is_empty() || self.partition.is_some() => {
                 "the search is not complete".to_owned()
             }
-            None => "no run damaged it, but no data sheet promises that".to_owned(),
+            None => format!("{spared}, but no data sheet makes a promise about it"),
             Some(assumed @ ([] | [Assumption::NoLossOrDuplicate])) => {
                 let (runs, gate) = (counted(self.coverage.runs, "run"), self.gate.meaning());
                 let needs = if self.gate.checks_versions() { "" } else { NEEDS };
@@ -65,10 +69,9 @@ impl LockAnswer {
                     format!("no second holder damaged your data in {runs}, because {gate}{needs}{rest}"),
                 );
             }
-            Some(assumed) => format!(
-                "no run damaged it, but the lock assumes that {}",
-                list(assumed.iter().map(|it| it.meaning()))
-            ),
+            Some(assumed) => {
+                format!("{spared}, but the lock assumes that {}", list(assumed.iter().map(|it| it.meaning())))
+            }
         };
         (Safety::NotKnown, format!("it is not known whether your data is safe: {gap}"))
     }

@@ -127,7 +127,7 @@ const fn assumption(fix: Fix, servers: u64) -> &'static str {
         }
         Fix::Fence => "Needs lock servers that keep their data",
         Fix::VersionCheck => "Covers one existing row, if all writers check",
-        Fix::UniqueIndex => "Needs a key that names the record, so it cannot allow several",
+        Fix::UniqueIndex => "Needs a key that names the record, so it cannot allow several records",
         Fix::OneTransaction => "Needs all writes in one database. A paused holder blocks the rows",
         Fix::ResumableSteps => "Also fits several stores. A job stays half done until the next holder comes",
         Fix::IdempotencyKey => {

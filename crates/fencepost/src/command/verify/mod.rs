@@ -37,7 +37,7 @@ pub(crate) struct VerifyArgs {
     /// Time for each lock, such as `10m`
     #[arg(long = "for", value_name = "TIME", conflicts_with = "effort")]
     pub time: Option<Span>,
-    /// Amount of work, with the same result on any machine; 1 takes 10 to 30 s on 2 cores
+    /// Amount of work, such as 0.2, with the same result on any machine; 1 takes 10 to 30 s on 2 cores
     #[arg(long, value_name = "N", default_value = "1")]
     pub effort: Effort,
     /// Stop at a lock's first broken promise
