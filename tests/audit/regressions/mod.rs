@@ -51,6 +51,17 @@ fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
     assert!(matches!(answer.margin(Harm::Data).unwrap().safe, Some(Safe::UpTo(0.8..0.936))), "{answer:?}");
 }
 
+/// A plain run has two holders after a jump of 15.2 s, because a long partition holds up a renewal.
+#[test]
+#[ignore = "needs the gate"]
+fn a_margin_holds_beside_the_largest_fault_of_another_kind() {
+    let answer = answer("jump-beside-partition");
+    assert!(
+        matches!(answer.margin(Harm::Exclusion).unwrap().safe, Some(Safe::UpTo(13.0..15.2))),
+        "{answer:?}"
+    );
+}
+
 /// If the partition begins just before the write, it outlasts the write's last retransmission.
 #[test]
 fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {

@@ -1,5 +1,6 @@
 //! Chooses the runs to record, and those of their tenures at which every start is tried.
 
+use super::candidate::Candidate;
 use super::ends::digest;
 use super::layout::Layout;
 use super::recipe::{RUNS, Recipe, Rivals, Work};
@@ -10,6 +11,7 @@ use super::tenure::{Shape, Tenure};
 use super::{old_session, slowed_holders};
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::sync::Arc;
 
 /// The seed of the first tenure beyond those of `RUNS`. Crowds have the seeds in between.
 const FIRST_FURTHER_SEED: u64 = 10_000;
@@ -65,6 +67,12 @@ impl Tenures {
         let mut chosen = Vec::from_iter(chosen.into_values());
         chosen.sort_unstable();
         Ok(Tenures { all, chosen })
+    }
+
+    /// The tenure that a candidate strikes, among these and the further ones. `None` if its world was not recorded.
+    pub fn of<'t>(&'t self, runner: &'t Runner<'_>, candidate: &Candidate) -> Option<&'t Tenure> {
+        let further = runner.further_tenures.values().map(|tenure| &**tenure);
+        self.all.iter().chain(further).find(|tenure| Arc::ptr_eq(&tenure.world, &candidate.world))
     }
 }
 

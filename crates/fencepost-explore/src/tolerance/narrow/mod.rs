@@ -3,6 +3,7 @@
 //! The interval is halved with one failing candidate. Then every other candidate that may do the harm is run at the safe
 //! size. If one fails there, it takes over. The attack on the result may find a further one, and then the halving begins again.
 
+mod companions;
 mod other_starts;
 
 use super::candidate::Candidate;
@@ -254,6 +255,13 @@ impl Narrower<'_, '_> {
         )?;
         if is_first && self.question.is_attacked {
             edge = self.at_all_starts(edge, kind, suspects)?;
+        }
+        // Even if nobody reads this margin, its runs show the attack on a worse harm where to look.
+        if !self.runner.is_sampled {
+            if is_first {
+                edge = self.with_companion(edge, kind)?;
+            }
+            edge = self.with_worse_companions(edge, kind)?;
         }
         let is_on_safe_side =
             |size: u64| edge.safe != edge.breaks && size.abs_diff(limit) <= edge.safe.abs_diff(limit);

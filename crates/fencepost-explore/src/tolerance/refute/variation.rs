@@ -13,7 +13,6 @@ use crate::tolerance::strike::{at_same_step, strike};
 use crate::tolerance::tenures::{Tenures, further_tenure};
 use fencepost_model::{Distribution, Instant, Placement, Plan, PlannedFault, Span};
 use std::iter::repeat_n;
-use std::sync::Arc;
 
 /// The number of further tenures of each recipe. Recording one costs a run, so draws share them.
 const TENURES: u64 = 96;
@@ -170,8 +169,7 @@ impl Drawer<'_, '_> {
 
     fn other_step(&mut self, lead: &Candidate) -> Option<Candidate> {
         let (aim, last) = lead.aim.as_ref().zip(lead.faults.last())?;
-        let further = self.runner.further_tenures.values().map(|tenure| &**tenure);
-        let tenure = self.tenures.all.iter().chain(further).find(|it| Arc::ptr_eq(&it.world, &lead.world))?;
+        let tenure = self.tenures.of(self.runner, lead)?;
         let suits = |start: &&Start| start.suits(&last.what, &tenure.world.plan, self.runner.faults.axis);
         let start = self.dice.pick(tenure.starts.iter().filter(suits))?;
         let (index, step) = (lead.faults.len() - 1, start.step.clone());
