@@ -160,9 +160,7 @@ impl Server for Objects {
             Request::Write { key, value, expect } => {
                 let version = self.write(key, value, &expect);
                 if version.is_some() {
-                    world
-                        .disk()
-                        .install(FILE, postcard::to_allocvec(self).expect("objects are plain values"));
+                    world.disk().install(FILE, postcard::to_vec(self).expect("objects are plain values"));
                 }
                 world.reply(&from, version);
             }

@@ -19,14 +19,35 @@ macro_rules! id {
     };
 }
 
-id!(/** A machine, with its own clocks and network links. */ MachineId(u32));
-id!(/** A process on a machine: a client, a server or the resource. Faults hit processes and machines. */ ProcessId(u32));
-id!(/** A contender for locks. Several owners may run in one client process. */ OwnerId(u32));
+id!(
+    /** A machine, with its own clocks and network links. */
+    MachineId(u32)
+);
+id!(
+    /** A process on a machine: a client, a server or the resource. Faults hit processes and machines. */
+    ProcessId(u32)
+);
+id!(
+    /** A contender for locks. Several owners may run in one client process. */
+    OwnerId(u32)
+);
 id!(LockId(u16));
-id!(/** The semaphore permit that a tenure holds; 0 in every other mode. Only equal slots conflict. */ Slot(u16));
-id!(/** One holding of one lock by one owner, numbered across the run in the order in which they begin. */ TenureId(u32));
-id!(/** A fault, by its index in the plan. */ FaultId(u32));
-id!(/** A fencing token. Within one lock and slot, a newer tenure has a larger token. */ Token(u64));
+id!(
+    /** The semaphore permit that a tenure holds; 0 in every other mode. Only equal slots conflict. */
+    Slot(u16)
+);
+id!(
+    /** One holding of one lock by one owner, numbered across the run in the order in which they begin. */
+    TenureId(u32)
+);
+id!(
+    /** A fault, by its index in the plan. */
+    FaultId(u32)
+);
+id!(
+    /** A fencing token. Within one lock and slot, a newer tenure has a larger token. */
+    Token(u64)
+);
 
 /// The process of a server, in its role as a node that grants locks.
 pub type NodeId = ProcessId;

@@ -93,7 +93,7 @@ impl Value {
     pub fn of_strings<'a>(mut strings: impl Iterator<Item = &'a [u8]>) -> Option<Value> {
         let type_name = strings.next()?;
         let content: Vec<Bytes> = strings.map(<[u8]>::to_vec).collect();
-        let pairs = || content.chunks_exact(2).map(|pair| (pair[0].clone(), pair[1].clone()));
+        let pairs = || content.as_chunks().0.iter().map(|[name, value]| (name.clone(), value.clone()));
         Some(match type_name {
             b"string" => Value::String(Text(content.into_iter().next()?)),
             b"list" => Value::List(content.into()),

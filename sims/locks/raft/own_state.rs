@@ -93,7 +93,7 @@ impl<S: ReplicatedState> StateMachine for Own<S> {
     }
 
     fn watch(&self, watch: &Infallible) -> Option<Infallible> {
-        Some(*watch)
+        match *watch {}
     }
 
     fn deadlines(&self) -> Vec<(u64, Span)> {

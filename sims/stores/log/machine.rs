@@ -132,7 +132,7 @@ pub trait StateMachine: 'static {
 }
 
 pub(crate) fn to_bytes(value: &impl Serialize) -> Vec<u8> {
-    postcard::to_allocvec(value).expect("postcard can serialize the value")
+    postcard::to_vec(value).expect("postcard can serialize the value")
 }
 
 /// The inverse of [`to_bytes`]. An empty snapshot gives the initial state.

@@ -13,7 +13,7 @@ pub fn history(rng: &mut Rng) -> Vec<HistoryEvent> {
         let action = if rng.percent(50) { Action::GuardedRead } else { Action::GuardedWrite };
         let phase = if rng.percent(15) { Phase::Fail } else { Phase::Ok };
         let late = if rng.percent(15) { rng.below(newest) } else { 0 };
-        let tenure = Some(newest - late).filter(|_| rng.percent(95));
+        let tenure = rng.percent(95).then_some(newest - late);
         push(&mut events, rng.below(3) as usize, action, phase, tenure, None, CallValue::None);
     }
     for event in events.iter_mut().filter(|_| is_numbered) {

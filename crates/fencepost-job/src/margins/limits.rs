@@ -102,7 +102,7 @@ impl ColumnLimit {
     pub fn safe_size(&self) -> Option<Span> {
         match &self.tolerated {
             Tolerated::All => Some(self.tried),
-            Tolerated::Margin(margin) => Some(Span(margin.tolerated())).filter(|_| !margin.approximate),
+            Tolerated::Margin(margin) => (!margin.approximate).then(|| Span(margin.tolerated())),
             Tolerated::Unknown(_) => None,
         }
     }

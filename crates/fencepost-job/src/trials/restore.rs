@@ -61,7 +61,7 @@ impl Goal<'_> {
                     return Ok(Some(remedy));
                 }
                 // A holder that lost its lock in the simulation refutes the change.
-                unconfirmed = unconfirmed.or(Some(remedy).filter(|_| known.is_none()));
+                unconfirmed = unconfirmed.or(known.is_none().then_some(remedy));
                 if attempts == ATTEMPTS {
                     return Ok(unconfirmed);
                 }

@@ -6,8 +6,6 @@ use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use rustix::fs::{FlockOperation, flock};
-
 use super::case::{Case, Language};
 use crate::process;
 
@@ -32,7 +30,7 @@ impl<'a> Installation<'a> {
         let installation = Installation { case, version, folder: target.join("packages").join(name) };
         fs::create_dir_all(&installation.folder)?;
         let lock = File::create(installation.folder.join(".lock"))?;
-        flock(&lock, FlockOperation::LockExclusive)?;
+        lock.lock()?;
 
         installation.copy_files(&mut recipe)?;
         let (stamp, inputs) = (installation.folder.join(".built-from"), recipe.finish().to_string());

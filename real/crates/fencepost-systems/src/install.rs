@@ -4,7 +4,6 @@ use crate::file::SystemFile;
 use crate::programs::{LAST_LINES, Stop};
 use crate::shipped;
 use fencepost_model::{ProgramFailure, UnclearReason};
-use nix::fcntl::{Flock, FlockArg};
 use std::fs::{File, create_dir_all};
 use std::io::{self, Read};
 use std::path::Path;
@@ -53,8 +52,10 @@ fn find_programs(file: &SystemFile, folder: &Path) -> io::Result<Installed> {
 }
 
 /// Locks a folder, because the systems in it may write the same files.
-fn take_turn(folder: &Path) -> io::Result<Flock<File>> {
-    Ok(Flock::lock(File::open(folder)?, FlockArg::LockExclusive).map_err(|(_, error)| error)?)
+fn take_turn(folder: &Path) -> io::Result<File> {
+    let turn = File::open(folder)?;
+    turn.lock()?;
+    Ok(turn)
 }
 
 fn build(command: &str, folder: &Path) -> io::Result<Installed> {

@@ -102,7 +102,7 @@ impl Storage {
     /// Replaces the snapshot and then the journal, which it returns.
     async fn rewrite(&mut self) -> io::Result<File> {
         self.unsaved.clear();
-        self.replace(SNAPSHOT, &postcard::to_allocvec(&self.snapshot).map_err(io::Error::other)?).await?;
+        self.replace(SNAPSHOT, &postcard::to_vec(&self.snapshot).map_err(io::Error::other)?).await?;
         sync_folder(&self.folder).await?;
         let mut records = vec![Record::Promised(self.promised)];
         records.extend(self.log.iter().map(|(slot, entry)| Record::Accepted(*slot, entry.clone())));
@@ -147,7 +147,7 @@ async fn sync_folder(folder: &Path) -> io::Result<()> {
 fn encode(records: Vec<Record>) -> io::Result<Vec<u8>> {
     let mut bytes = Vec::new();
     for record in records {
-        let body = postcard::to_allocvec(&record).map_err(io::Error::other)?;
+        let body = postcard::to_vec(&record).map_err(io::Error::other)?;
         bytes.extend((body.len() as u32).to_be_bytes());
         bytes.extend(fnv1a(&body).to_be_bytes());
         bytes.extend(body);

@@ -21,7 +21,7 @@ pub type Link = UnboundedSender<Message>;
 pub type Inbox = UnboundedSender<(Message, Link)>;
 
 pub async fn send(stream: &mut (impl AsyncWrite + Unpin), message: &Message) -> io::Result<()> {
-    let body = postcard::to_allocvec(message).map_err(io::Error::other)?;
+    let body = postcard::to_vec(message).map_err(io::Error::other)?;
     stream.write_all(&[&(body.len() as u32).to_be_bytes(), body.as_slice()].concat()).await
 }
 

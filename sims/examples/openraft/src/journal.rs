@@ -24,9 +24,9 @@ enum Record {
 
 impl Record {
     /// Encodes the record behind its checksum and its length.
-    fn encode(&self) -> postcard::Result<Vec<u8>> {
-        let body = postcard::to_allocvec(self)?;
-        postcard::to_allocvec(&(crc32fast::hash(&body), body))
+    fn encode(&self) -> io::Result<Vec<u8>> {
+        let body = postcard::to_vec(self).map_err(io::Error::other)?;
+        postcard::to_vec(&(crc32fast::hash(&body), body)).map_err(io::Error::other)
     }
 
     /// Returns the first record and the bytes after it; `None` if it is incomplete or damaged.
@@ -96,7 +96,7 @@ impl Journal {
     async fn write(&mut self, record: Record) -> Stored<()> {
         let skips_sync = self.bug == Some(Bug::NoSync) && matches!(record, Record::Entries(_));
         let written = async {
-            self.file.write_all(&record.encode().map_err(io::Error::other)?).await?;
+            self.file.write_all(&record.encode()?).await?;
             self.file.flush().await?;
             if skips_sync { Ok(()) } else { self.file.sync_data().await }
         };

@@ -49,7 +49,7 @@ impl<'a> Texts<'a> {
     ) -> Found<'a> {
         for (pattern, matched) in options.patterns.iter().zip(matched) {
             let messages = roles.messages().map(|field| (&*field.value, Some(field)));
-            let free = Some(self.free(scanned)).filter(|_| !scanned.fields.is_empty());
+            let free = (!scanned.fields.is_empty()).then(|| self.free(scanned));
             let mut texts = messages.chain(free.into_iter().chain([self.raw]).map(|text| (text, None)));
             let found =
                 texts.find_map(|(text, field)| Some((pattern.read(text.trim_end(), options)?, field)));

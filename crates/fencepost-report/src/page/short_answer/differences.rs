@@ -38,7 +38,7 @@ impl LockTable<'_> {
         rows.push(self.locks.iter().filter_map(|lock| of_tokens(lock)).collect());
         let losses = Vec::from_iter(self.locks.iter().filter_map(|lock| of_server_loss(lock)));
         let is_shared = losses.len() == self.locks.len() && self.by_cause(&losses).len() == 1;
-        rows.extend(Some(losses).filter(|_| !is_shared));
+        rows.extend((!is_shared).then_some(losses));
         rows.push(self.of_dead_holders(table));
         rows.iter().flat_map(|weaknesses| self.by_cause(weaknesses)).collect()
     }

@@ -277,10 +277,10 @@ pub(super) fn parameters(
     types: &[u8],
     mut long_data: BTreeMap<usize, String>,
 ) -> Vec<String> {
-    let value = |(index, pair): (usize, &[u8])| match long_data.remove(&index) {
+    let value = |(index, pair): (usize, &[u8; 2])| match long_data.remove(&index) {
         None if is_null(nulls, index) => Some("NULL".into()),
         None => binary(fields, pair[0], pair[1] & 0x80 != 0),
         value => value,
     };
-    types.chunks_exact(2).enumerate().map_while(value).collect()
+    types.as_chunks().0.iter().enumerate().map_while(value).collect()
 }

@@ -137,7 +137,7 @@ impl MysqlSession {
                 (Stage::Failing, None) => self.send_hidden(PING, &[], output),
                 _ => self.send(&mut pending, output),
             }
-            self.current = Some(pending).filter(|_| self.reader.expected != Expected::Nothing);
+            self.current = (self.reader.expected != Expected::Nothing).then_some(pending);
         }
         if self.current.is_none() && self.received.is_empty() {
             let Effects { transaction, autocommits } = &self.effects;

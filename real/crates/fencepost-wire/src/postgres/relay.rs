@@ -17,8 +17,8 @@ pub fn with_database(bytes: &[u8], database: &str) -> Option<Vec<u8>> {
         return Some(bytes.to_vec());
     }
     let fields: Vec<&[u8]> = message[8..].split(|byte| *byte == 0).collect();
-    let others =
-        fields.chunks_exact(2).take_while(|pair| !pair[0].is_empty()).filter(|pair| pair[0] != b"database");
+    let pairs = fields.as_chunks().0.iter().take_while(|[name, _]| !name.is_empty());
+    let others = pairs.filter(|[name, _]| name != b"database");
     let own: [&[u8]; 4] = [b"database", database.as_bytes(), b"", b""];
     let body = others.flatten().copied().chain(own).collect::<Vec<_>>().join(&0);
     Some([&(body.len() as u32 + 8).to_be_bytes(), &message[4..8], &body, rest].concat())

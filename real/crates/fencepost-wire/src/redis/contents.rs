@@ -103,7 +103,8 @@ fn text(bytes: &[u8]) -> String {
 
 /// Converts a list of alternating names and values.
 fn columns(list: &Reply) -> Row {
-    list.items().chunks_exact(2).map(|pair| (text(pair[0].bytes()), text(pair[1].bytes()).into())).collect()
+    let (pairs, _) = list.items().as_chunks();
+    pairs.iter().map(|[name, value]| (text(name.bytes()), text(value.bytes()).into())).collect()
 }
 
 impl Entry {
@@ -275,8 +276,8 @@ fn read_entries(
         types.add(*database, &[b"TYPE", name]).add(*database, &[b"PEXPIRETIME", name]);
     }
     let mut entries = Vec::new();
-    for (key, replies) in keys.into_iter().zip(types.run(server, connection)?.chunks_exact(2)) {
-        let (kind, deadline) = (text(replies[0].bytes()), replies[1].number());
+    for (key, [kind, deadline]) in keys.into_iter().zip(types.run(server, connection)?.as_chunks().0) {
+        let (kind, deadline) = (text(kind.bytes()), deadline.number());
         for (command, arguments) in reads(&kind) {
             let words = |text: &'static str| text.split_whitespace().map(str::as_bytes);
             values

@@ -27,7 +27,7 @@ impl Step<'_> {
             || name == "pwritev2" && call.int(5) & (libc::RWF_DSYNC | libc::RWF_SYNC) != 0
         {
             let mut request = self.disk.request(Some(&file.status), self.disk.path_of(file));
-            request.write = Some(range).filter(|_| !self.disk.is_mild);
+            request.write = (!self.disk.is_mild).then_some(range);
             return self.begin_sync(id, call, request);
         }
         let failure = self

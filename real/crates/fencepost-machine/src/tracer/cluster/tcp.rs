@@ -23,7 +23,7 @@ use nix::sys::socket::{
 };
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::net::{Ipv4Addr, SocketAddr, SocketAddrV4};
-use std::os::fd::{AsRawFd, FromRawFd, OwnedFd};
+use std::os::fd::{AsRawFd, OwnedFd};
 
 /// The ports for sockets that ask for none. The callers from other machines have those of the second range.
 const OWN_PORTS: std::ops::Range<u16> = 32_768..46_000;
@@ -130,11 +130,9 @@ impl Sockets {
     }
 
     /// Connects a socket to the tracer, and returns the tracer's end.
-    #[expect(unsafe_code, reason = "`accept4` returns a raw descriptor")]
     fn connect_to_gateway(&self, socket: &OwnedFd) -> nix::Result<Handle> {
         connect(socket.as_raw_fd(), &self.gateway_name)?;
-        // SAFETY: the descriptor is new, so nobody else owns it.
-        accept4(self.gateway.as_raw_fd(), FLAGS).map(|end| unsafe { OwnedFd::from_raw_fd(end) }.into())
+        accept4(&self.gateway, FLAGS).map(Handle::from)
     }
 }
 

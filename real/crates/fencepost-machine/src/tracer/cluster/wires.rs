@@ -146,7 +146,7 @@ impl Wires {
     }
 
     pub fn send_line(&mut self, line: String) {
-        self.unsent_input.extend(line.bytes().chain([b'\n']));
+        self.unsent_input.extend(line.bytes().chain(*b"\n"));
     }
 
     pub fn send(&mut self, id: StreamId, bytes: Vec<u8>) {
