@@ -19,6 +19,10 @@ pub(super) fn seal(test: &mut TestSetup) -> Result<(), Refused> {
         let help = "name a server instead: `--postgres PORT=URL`, `--mock COMMAND` or `--stub`";
         return Err(Refused::bad("`--allow network` works only with `--real-time`", help));
     }
+    if !options.real_time {
+        // A machine without namespaces still gets its test. The manual says that runs of Node may differ there.
+        let _ = fencepost_machine::seal::show_counter_frequency();
+    }
     let mut seal = Seal::enter(wants_network, wants_files).map_err(|error| test.explain_io_error(&error))?;
     let exposed = [
         (wants_network && !seal.has_private_network, "network", "reach every server in its configuration"),

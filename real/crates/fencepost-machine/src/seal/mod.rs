@@ -2,9 +2,11 @@
 //!
 //! Root needs `CAP_SYS_ADMIN` for that, and other users need a user namespace.
 
+pub(crate) mod counter_file;
 mod network;
 mod overlay;
 
+pub use counter_file::show_counter_frequency;
 pub use network::{OutsideNetwork, enter_private_network};
 pub use overlay::{Overlay, Overlays};
 

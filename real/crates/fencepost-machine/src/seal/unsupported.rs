@@ -7,6 +7,10 @@ use std::sync::Arc;
 
 pub fn gain_rights() {}
 
+pub fn show_counter_frequency() -> io::Result<()> {
+    Err(io::ErrorKind::Unsupported.into())
+}
+
 #[derive(Clone, Debug, Default)]
 pub struct OutsideNetwork(());
 

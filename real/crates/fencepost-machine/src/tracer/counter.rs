@@ -2,24 +2,11 @@
 
 use super::clocks::Clock;
 use super::{Tracer, memory, registers, sys};
+use crate::seal::counter_file::FREQUENCY;
 use libc::pid_t;
-use std::sync::LazyLock;
 
 const RDTSC: [u8; 2] = [0x0f, 0x31];
 const RDTSCP: [u8; 3] = [0x0f, 0x01, 0xf9];
-
-/// The frequency of the counter in kHz. Programs such as Redis take it from the same sources, or else measure
-/// it against a clock.
-static FREQUENCY: LazyLock<u64> = LazyLock::new(|| {
-    let in_name = || {
-        let processors = std::fs::read_to_string("/proc/cpuinfo").ok()?;
-        let name = processors.lines().find(|line| line.starts_with("model name"))?;
-        let gigahertz: f64 = name.rsplit_once("@ ")?.1.strip_suffix("GHz")?.parse().ok()?;
-        Some((gigahertz * 1e6).round() as u64)
-    };
-    let of_kernel = || std::fs::read_to_string("/sys/devices/system/cpu/cpu0/tsc_freq_khz").ok();
-    in_name().or_else(|| of_kernel()?.trim().parse().ok()).unwrap_or(2_000_000)
-});
 
 /// The length of the instruction at which a thread has got SIGSEGV; `None` unless it reads the counter.
 fn instruction_length(thread: pid_t) -> nix::Result<Option<usize>> {
