@@ -35,12 +35,12 @@ pub fn cargo_without_madsim(project: &Path, args: &str) -> Command {
 /// Type-checks a lock project against the library that the tests were built with, which saves a second build of
 /// fencepost. Returns the compiler's errors; `None` if there are none.
 pub fn type_errors(project: &Path) -> Option<String> {
-    let built = std::env::current_exe().unwrap().with_file_name("");
+    let built = built_folders();
     let is_library = |path: &PathBuf| {
         let name = path.file_name().unwrap().to_string_lossy();
         name.starts_with("libfencepost-") && name.ends_with(".rlib")
     };
-    let libraries = fs::read_dir(&built).unwrap().map(|entry| entry.unwrap().path()).filter(is_library);
+    let libraries = built.iter().flat_map(|folder| entries(folder)).filter(is_library);
     let library = libraries.max_by_key(|path| path.metadata().unwrap().modified().unwrap()).unwrap();
     let manifest: toml::Table = fs::read_to_string(project.join("Cargo.toml")).unwrap().parse().unwrap();
     let name = manifest["package"]["name"].as_str().unwrap().replace('-', "_");
@@ -54,7 +54,20 @@ pub fn type_errors(project: &Path) -> Option<String> {
     .find_map(|target| {
         let mut rustc = Command::new("rustc");
         rustc.current_dir(project).args(["--edition", "2024", "--emit", "metadata"]).args(target.split(' '));
-        rustc.arg(format!("--extern=fencepost={}", library.display())).arg("-L").arg(&built);
+        rustc.arg(format!("--extern=fencepost={}", library.with_extension("rmeta").display()));
+        rustc.args(built.iter().map(|folder| format!("-Ldependency={}", folder.display())));
         Some(CommandOutput::of(&mut rustc)).filter(|output| output.code != 0).map(|output| output.stderr)
     })
+}
+
+/// The folder of each crate in the build of the tests. Cargo names them `build/PACKAGE/HASH/out`.
+fn built_folders() -> Vec<PathBuf> {
+    let test = std::env::current_exe().unwrap();
+    let packages = entries(test.ancestors().nth(4).unwrap());
+    let builds = packages.iter().flat_map(|package| entries(package));
+    builds.map(|build| build.join("out")).filter(|out| out.is_dir()).collect()
+}
+
+fn entries(folder: &Path) -> Vec<PathBuf> {
+    fs::read_dir(folder).unwrap().map(|entry| entry.unwrap().path()).collect()
 }

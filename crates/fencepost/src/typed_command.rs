@@ -91,7 +91,7 @@ fn cargo_run() -> Option<String> {
 /// The command that starts the program of the project whose test is running, without another build.
 pub(crate) fn cargo_run_beside_test() -> String {
     let test = env::current_exe().unwrap_or_default();
-    cargo_command(test.ancestors().nth(2).and_then(profile_folder).unwrap_or("debug"), false)
+    cargo_command(test.ancestors().find_map(profile_folder).unwrap_or("debug"), false)
 }
 
 /// The name of a profile's folder in cargo's target folder; `None` for any other folder.
