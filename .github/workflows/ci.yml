@@ -14,7 +14,7 @@ jobs:
     timeout-minutes: 90
     # The tests expect Debian 12's servers, and need ptrace and namespaces.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
@@ -24,7 +24,14 @@ jobs:
           cache: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
       - run: rustup component add rustfmt clippy
       - run: git config --system --add safe.directory "$PWD"
       - run: bash .ci/run
@@ -37,5 +44,5 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
-      - run: rustup toolchain install 1.88 --profile minimal
-      - run: cargo +1.88 check --locked -p fencepost --no-default-features
+      - run: rustup toolchain install 1.100 --profile minimal
+      - run: cargo +1.100 check --locked -p fencepost --no-default-features

@@ -18,7 +18,7 @@ jobs:
     timeout-minutes: 360
     # The same machine as that of the gate in ci.yml.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
@@ -28,7 +28,14 @@ jobs:
           cache: false
       - uses: actions/setup-node@v6
         with:
-          node-version: 20
+          node-version: 26
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
       # Kubernetes' API server comes from conda-forge.
       - uses: mamba-org/setup-micromamba@v2
         with:

@@ -81,7 +81,7 @@ fn a_workflow_pins_its_runner_and_python_and_can_install_a_wheel() {
     let text = project.read(".github/workflows/fencepost-try.yml");
     assert!(YamlLoader::load_from_str(&text).is_ok(), "{text}");
     for part in
-        ["runs-on: ubuntu-24.04", "python-version: \"3.13\"", "--target ~/fencepost vendor/fencepost.whl"]
+        ["runs-on: ubuntu-24.04", "python-version: \"3.15\"", "--target ~/fencepost vendor/fencepost.whl"]
     {
         assert!(text.contains(part), "{part}: {text}");
     }

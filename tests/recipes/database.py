@@ -40,7 +40,7 @@ class Database(ABC):
     def query(self, sql: str, *values: object) -> list[tuple[Any, ...]]:
         return query(self.admin, sql, values)
 
-    def session(self) -> "Session":
+    def session(self) -> Session:
         return self.idle.pop() if self.idle else Session(self)
 
     def errors(self) -> dict[str, type[Exception]]:

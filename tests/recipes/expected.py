@@ -67,7 +67,7 @@ class Recipe:
     # The only database that it is written for; `None` if it serves both.
     product: str | None = None
 
-    def faults(self, kind: "Kind") -> tuple[Fault, ...]:
+    def faults(self, kind: Kind) -> tuple[Fault, ...]:
         return (*kind.faults, *kind.retry_faults, *self.more_faults)
 
 

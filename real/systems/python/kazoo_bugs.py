@@ -69,7 +69,7 @@ def connect(port: int) -> KazooClient:
 def acquire(lock: Lock, timeout: float) -> bool:
     try:
         return bool(lock.acquire(timeout=timeout))
-    except (LockTimeout, CancelledError):
+    except LockTimeout, CancelledError:
         return False
 
 

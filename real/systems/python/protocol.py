@@ -87,7 +87,7 @@ def serve(acquire: Acquire, *refusals: type[Exception]) -> None:
             _answer(acquire, request)
         except refusals:
             _say(id=request["id"], ok=False)
-        except (AssertionError, AttributeError, LookupError, NameError, TypeError):
+        except AssertionError, AttributeError, LookupError, NameError, TypeError:
             # No library documents these, so no program catches them.
             traceback.print_exc()
             os._exit(1)

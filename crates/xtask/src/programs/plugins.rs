@@ -16,7 +16,7 @@ const CHECKS: [(&str, &str, &[&str]); 8] = [
     (
         "real/packages/python",
         "django/.venv/bin/mypy",
-        &["--strict", "--cache-dir", "../../../target/mypy-cache", "--python-version", "3.10", "fencepost"],
+        &["--strict", "--cache-dir", "../../../target/mypy-cache", "fencepost"],
     ),
     ("real/packages/npm", "express/node_modules/.bin/eslint", &["--max-warnings", "0"]),
     ("real/packages/npm", "express/node_modules/.bin/tsc", &[]),

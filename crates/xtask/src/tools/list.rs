@@ -6,7 +6,7 @@ pub struct Tool {
     pub name: &'static str,
     /// A shell command that prints the tool's version or location, and fails unless the tool is fully installed.
     pub probe: &'static str,
-    /// The Debian packages that contain the tool, separated by spaces; empty if Debian has none.
+    /// The Debian packages that contain the tool, separated by spaces; empty if Debian has none that is new enough.
     pub packages: &'static str,
     pub private: Private,
 }
@@ -63,14 +63,20 @@ pub const TOOLS: &[Tool] = &[
     // Import `ensurepip` to check that virtual environments work: Debian packages them separately.
     tool(
         "python3",
-        "python3 -c 'import ensurepip, sys; print(sys.version)'",
-        "python3 python3-venv",
-        Conda("python=3.11"),
+        "python3 -c 'import ensurepip, sys; assert sys.version_info >= (3, 15); print(sys.version)'",
+        "",
+        Conda("python=3.15"),
     ),
-    tool("node", "node --version", "nodejs", Conda("nodejs=20")),
-    tool("npm", "npm --version", "npm", Conda("nodejs=20")),
-    tool("go", "go version", "golang-go", Conda("go-nocgo")),
-    tool("javac", "javac -version", "default-jdk-headless", Conda("openjdk=17")),
+    tool(
+        "node",
+        "node -p 'assert(parseInt(process.versions.node) >= 26); process.version'",
+        "",
+        Conda("nodejs=26"),
+    ),
+    tool("npm", "npm --version", "", Conda("nodejs=26")),
+    // An older Go fetches the release that `go.mod` asks for.
+    tool("go", "go version", "", Conda("go-nocgo")),
+    tool("javac", "javac --release 25 -version", "", Conda("openjdk=25")),
     tool("mvn", "mvn --version", "maven", Conda("maven")),
     tool("chromium", "chromium --version", "chromium", Impossible),
     tool("valgrind", "valgrind --version", "valgrind", Impossible),

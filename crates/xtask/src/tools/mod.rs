@@ -89,10 +89,10 @@ mod tests {
 
     #[test]
     fn a_missing_tool_is_named_with_its_packages() {
-        let tools = Tools([("node", Some("v20".to_owned())), ("npm", None)].into());
+        let tools = Tools([("node", Some("v26".to_owned())), ("curl", None)].into());
         assert_eq!(tools.problem(&["node"]), None);
-        let problem = tools.problem(&["node", "npm"]);
-        assert_eq!(problem.as_deref(), Some("needs npm (on Debian: apt-get install npm)"));
+        let problem = tools.problem(&["node", "curl"]);
+        assert_eq!(problem.as_deref(), Some("needs curl (on Debian: apt-get install curl)"));
     }
 
     #[test]

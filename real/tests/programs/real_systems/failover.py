@@ -45,7 +45,7 @@ def serve():
                 elif leads and op == "release" and number == token:
                     leases[name], answer = (token, 0), 1
                 connection.sendall(b"%d\n" % answer)
-        except (OSError, ValueError):
+        except OSError, ValueError:
             pass
 
 

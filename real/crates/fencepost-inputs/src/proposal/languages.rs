@@ -96,7 +96,7 @@ pub(super) fn python(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let version = files.first(&[".python-version"]).map(|file| format!("python-version-file: {file}"));
     proposal.languages.push(Language {
         action: "actions/setup-python@v7",
-        inputs: vec![version.unwrap_or("python-version: \"3.13\"".to_owned())],
+        inputs: vec![version.unwrap_or("python-version: \"3.15\"".to_owned())],
         install: install(files, &PYTHON_INSTALLS),
     });
 }
@@ -170,7 +170,7 @@ pub(super) fn maven(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let java = keys
         .iter()
         .find_map(|key| value(project, &["properties", key])?.trim_start_matches("1.").parse().ok());
-    let inputs = vec!["distribution: temurin".to_owned(), format!("java-version: {}", java.unwrap_or(21_u8))];
+    let inputs = vec!["distribution: temurin".to_owned(), format!("java-version: {}", java.unwrap_or(25_u8))];
     proposal.languages.push(Language { action: "actions/setup-java@v6", inputs, install: &[] });
     proposal.build.push(format!(
         "{} --batch-mode -DskipTests package",
