@@ -93,6 +93,7 @@ impl Journal {
         }
     }
 
+    #[expect(clippy::result_large_err, reason = "the traits of openraft ask for this error")]
     async fn write(&mut self, record: Record) -> Stored<()> {
         let skips_sync = self.bug == Some(Bug::NoSync) && matches!(record, Record::Entries(_));
         let written = async {
