@@ -157,6 +157,7 @@ impl Tracer {
     fn begin_wait(&mut self, id: pid_t, mut wait: Wait) -> nix::Result<bool> {
         let now = self.now;
         let thread = self.threads.get_mut(&id).expect("a stopped thread is known to the tracer");
+        thread.polling.end_yields();
         if self.programs[thread.program].is_open() {
             wait.deadline = thread.polling.stretch(wait.deadline, now);
             wait.add_slack(now);

@@ -17,7 +17,7 @@ const ARGUMENTS_FIELD: u32 = 16;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum FilterOptions {
     Program,
-    /// Servers see the real times of files, and yield at full speed.
+    /// Servers see the real times of files.
     Server,
     /// A machine of a cluster, which also stops at the calls of [`MACHINE_CALLS`], and at shared mappings.
     Machine,
@@ -30,7 +30,7 @@ impl FilterOptions {
             (Class::Refuse(error), _) => SECCOMP_RET_ERRNO | error as u32,
             (Class::Read, Machine) => SECCOMP_RET_TRACE,
             (Class::Pass | Class::Read, _)
-            | (Class::FileLock | Class::FileWrite | Class::FileStatus | Class::Yield, Server)
+            | (Class::FileLock | Class::FileWrite | Class::FileStatus, Server)
             | (Class::FileStatus, Machine) => SECCOMP_RET_ALLOW,
             _ => SECCOMP_RET_TRACE,
         }

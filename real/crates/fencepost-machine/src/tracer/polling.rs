@@ -2,7 +2,7 @@
 //!
 //! A loop around `sched_yield` would keep virtual time from passing. Sleeps of 20 µs would make one idle
 //! second cost 50,000 events. So the pauses of such a thread grow with the time for which it has polled.
-//! This applies only to programs with an open network.
+//! Sleeps grow only in programs with an open network.
 //!
 //! Sleeps of at most 50 µs in a row reach 1 ms within four turns.
 
@@ -33,9 +33,13 @@ pub(super) struct Polling {
 }
 
 impl Polling {
+    /// Records that the thread waits, which ends a row of yields.
+    pub fn end_yields(&mut self) {
+        self.yields = 0;
+    }
+
     /// Records a wait, and returns its deadline, which is later if the thread has polled for a while.
     pub fn stretch(&mut self, deadline: Option<Instant>, now: Instant) -> Option<Instant> {
-        self.yields = 0;
         match deadline {
             Some(deadline) if deadline <= now => Some(deadline),
             Some(deadline) if deadline <= now + TIMER_SLACK => {

@@ -98,3 +98,18 @@ for pause in os.sched_yield, lambda: time.sleep(2e-5): _thread.start_new_thread(
 time.sleep(2); print(turns < 20000, flush=True); os._exit(0)"#;
     assert_eq!(output_of(script), "True\n");
 }
+
+/// Java 25 does this in some starts, while it loads a class.
+#[test]
+#[ignore = "needs tracing, python3"]
+fn a_server_may_yield_until_a_sleeping_thread_wakes() {
+    let script = r#"
+import _thread
+woken = []
+_thread.start_new_thread(lambda: woken.append(time.sleep(0.01)), ())
+while not woken: os.sched_yield()
+print("ready")"#;
+    let host = &mut *tracer();
+    let mut server = host.start_server(&python(script), 1, &[]).unwrap();
+    assert_eq!(finish(host, &mut server), "ready\n");
+}
