@@ -28,6 +28,9 @@ pub struct Test {
 impl Test {
     /// Two copies of a program on the model of Redis, with pauses as the only faults.
     pub fn on_model(program: ProgramCommand) -> Test {
+        if let Err(error) = fencepost_machine::seal::show_counter_frequency() {
+            println!("without the right to mount, runs of Node may differ: {error}");
+        }
         let setup = Setup { uses_model: true, ..Setup::new(vec![program; 2]) };
         Test { setup, hints: Hints::default(), kinds: vec![FaultType::Pause], depth: 0 }
     }

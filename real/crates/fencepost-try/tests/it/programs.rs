@@ -82,9 +82,6 @@ fn long_sweep_of_repeated_runs() {
 
 /// Checks that everything happens in the same order in each run.
 fn check_repeats(languages: &[&str], runs: usize) {
-    if let Err(error) = fencepost_machine::seal::show_counter_frequency() {
-        println!("without the right to mount, runs of Node may differ: {error}");
-    }
     for language in languages {
         let program = program(&format!("{language}/unfenced"));
         let test = Test::on_real_redis(program);
