@@ -67,6 +67,9 @@ pub struct ShippedResult {
 /// Runs a command in an empty folder, and prints its verdict and its cost.
 pub fn run_one(program: &Path, command: &str) -> io::Result<ShippedResult> {
     let folder = tempfile::tempdir()?;
+    if command == "run team" {
+        copy_team_suite(&folder.path().join("team"))?;
+    }
     let result = MeasuredCommand::run(program, folder.path(), command)?;
     println!("{command:<32}{:<9}{}", verdict(result.code), result.figures());
     let surprise = surprise(command, &result).map(|surprise| format!("`{command}` {surprise}"));
@@ -74,6 +77,16 @@ pub fn run_one(program: &Path, command: &str) -> io::Result<ShippedResult> {
         eprintln!("SURPRISE: {surprise}\n{}", result.output);
     }
     Ok(ShippedResult { seconds: result.seconds, surprise })
+}
+
+/// The program does not run this suite by its name, because users edit a copy of it.
+fn copy_team_suite(copy: &Path) -> io::Result<()> {
+    fs::create_dir(copy)?;
+    for entry in fs::read_dir(crate::root().join("scenarios/team"))? {
+        let entry = entry?;
+        fs::copy(entry.path(), copy.join(entry.file_name()))?;
+    }
+    Ok(())
 }
 
 fn selected(mut commands: Vec<String>, words: &[String]) -> Result<Vec<String>, String> {
