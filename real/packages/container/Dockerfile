@@ -2,8 +2,8 @@
 #
 #   docker build --tag localhost/fencepost .
 #
-# BASE may name any image that is based on Debian or Ubuntu, such as `node:24-slim` or your service's own.
-ARG BASE=python:3.13-slim
+# BASE may name any image that is based on Debian or Ubuntu, such as `node:26-slim` or your service's own.
+ARG BASE=python:3.15-slim
 FROM ${BASE}
 
 USER root
