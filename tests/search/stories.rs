@@ -18,6 +18,12 @@ fn a_partition_that_has_healed_before_the_harm_is_told() {
 }
 
 #[test]
+fn a_refused_release_is_told_as_a_failure() {
+    let told = ["c1.1 wrote at 2.064s, then failed to release the lock", "c5.1 released the lock"];
+    TempProject::new().run("replay store-refuses-release/incident@0").expect(0, &told);
+}
+
+#[test]
 fn a_wrong_clock_is_told_although_it_has_no_event() {
     let lock = "lock = 'sql-lease'\nsettings = { ttl = '2s', clock = 'client' }";
     let text = story(lock, &["skew = { who = 'c2', by = '5s' }"]);

@@ -8,8 +8,8 @@ use super::proof::keep_proof_and_earliest;
 use super::recorded_run::{RecordedRun, violations_by_event};
 use crate::formatting::thousands;
 use fencepost_model::{
-    Access, BeliefEnd, ClientEvent, EndReason, Event, EventKind, Fault, Instant, LogChange, Mode, OwnerId,
-    ProcessId, ProcessRole, ResourceEvent, Site, StoreEvent, TenureEvent, TenureId, WorldEvent,
+    Access, BeliefEnd, Call, ClientEvent, EndReason, Event, EventKind, Fault, LogChange, Mode, Outcome,
+    OwnerId, ProcessId, ProcessRole, ResourceEvent, Site, StoreEvent, TenureEvent, TenureId, WorldEvent,
 };
 use std::collections::BTreeSet;
 
@@ -80,7 +80,7 @@ impl Narrator<'_> {
         let in_window = self.focus.is_in_window(event);
         match &event.kind {
             EventKind::Tenure(tenure) => self.tenure(tenure, index),
-            EventKind::Client(client) => self.client(client, event.at),
+            EventKind::Client(client) => self.client(client, index),
             EventKind::Resource(decided) => self.resource(decided, event),
             EventKind::World(world) if in_window || self.focus.proof.contains(event) => {
                 self.world(world, index)
@@ -170,7 +170,23 @@ impl Narrator<'_> {
         self.focus.tenures.contains(&tenure).then_some(belief.owner)
     }
 
-    fn client(&self, event: &ClientEvent, at: Instant) -> Option<Clause> {
+    /// The result of the release that the owner began with this event; `None` if the call never returned.
+    fn release_outcome(&self, owner: OwnerId, index: usize) -> Option<Outcome> {
+        let (before, after) = self.run.history.split_at(index);
+        let release = before.iter().rev().find_map(|event| match event.kind {
+            EventKind::Client(ClientEvent::Invoked { tag, call: Call::Release, .. }) => {
+                (tag.owner == owner).then_some(tag)
+            }
+            _ => None,
+        })?;
+        after.iter().find_map(|event| match event.kind {
+            EventKind::Client(ClientEvent::Returned { tag, outcome, .. }) if tag == release => Some(outcome),
+            _ => None,
+        })
+    }
+
+    fn client(&self, event: &ClientEvent, index: usize) -> Option<Clause> {
+        let at = self.run.history[index].at;
         let when = at.in_seconds();
         match event {
             ClientEvent::BeliefStarted { tenure, tag, lock, token, mode, .. } => {
@@ -188,16 +204,19 @@ impl Narrator<'_> {
                 Some((self.owner(tag.owner), predicate))
             }
             ClientEvent::BeliefEnded { tenure, why } => {
-                let owner = self.owner(self.focus.owner_of(*tenure)?);
+                let owner = self.focus.owner_of(*tenure)?;
                 let what = match why {
-                    BeliefEnd::Released => "released the lock",
+                    BeliefEnd::Released => match self.release_outcome(owner, index) {
+                        Some(Outcome::Refused { .. }) => "failed to release the lock",
+                        _ => "released the lock",
+                    },
                     BeliefEnd::Lost => "was told that it had lost the lock",
                     BeliefEnd::DeadlinePassed => "noticed that its deadline had passed",
                     BeliefEnd::TaskEnded => "stopped without releasing the lock",
                     // Skip the owner's death, which is described by the event that killed it.
                     BeliefEnd::Died => return None,
                 };
-                Some((owner, format!("{what} at {when}")))
+                Some((self.owner(owner), format!("{what} at {when}")))
             }
             _ => None,
         }
