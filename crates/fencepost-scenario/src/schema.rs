@@ -24,7 +24,7 @@ pub fn schema(vocabulary: &Vocabulary) -> Value {
 }
 
 pub fn advice_schema(vocabulary: &Vocabulary) -> Value {
-    let mut schema = document("A fencepost advice file", ADVICE_TABLES, &ADVICE, vocabulary);
+    let mut schema = document("A fencepost job file", ADVICE_TABLES, &ADVICE, vocabulary);
     schema["anyOf"] = json!([{ "required": ["lock"] }, { "required": ["variant"] }]);
     let from_application = json!({ "type": "object", "required": ["from", "key"] });
     let time = &mut schema["definitions"]["time"];

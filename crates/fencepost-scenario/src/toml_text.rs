@@ -30,9 +30,9 @@ pub(crate) const SCENARIO: FileKind = FileKind {
 };
 
 pub(crate) const ADVICE: FileKind = FileKind {
-    noun: "an advice file",
+    noun: "a job file",
     begin: "one lock is enough, such as `lock = \"redis\"`; `fencepost new advice` writes one to start from",
-    page: "an advice file is a TOML file: see docs/ci.md",
+    page: "a job file is a TOML file: see docs/ci.md",
     format: crate::ADVICE_FORMAT,
 };
 

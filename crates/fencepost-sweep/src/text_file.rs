@@ -27,7 +27,7 @@ pub struct LossyText {
 
 impl TextFile {
     pub const SCENARIO: TextFile = TextFile::toml("a scenario");
-    pub const ADVICE: TextFile = TextFile::toml("an advice file");
+    pub const ADVICE: TextFile = TextFile::toml("a job file");
     pub const TRY: TextFile = TextFile::toml("a try file");
     pub const SYSTEM: TextFile = TextFile::toml("a system file");
     pub const CONFIG: TextFile = TextFile::toml("a configuration file");

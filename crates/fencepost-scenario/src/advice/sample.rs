@@ -149,7 +149,7 @@ fn read_all(
             Ok(part) => part,
             Err(why) => {
                 let (message, help) =
-                    (format!("the log {name} cannot be read"), "write its path as seen from the advice file");
+                    (format!("the log {name} cannot be read"), "write its path as seen from the job file");
                 errors.add("unreadable-log", span, message, words::truncate(&why, 100), help);
                 continue;
             }

@@ -10,7 +10,7 @@ use super::{
 use fencepost_model::Span;
 
 pub const ADVICE: TableSpec = TableSpec {
-    name: "the top of the advice file",
+    name: "the top of the job file",
     about: "Your lock, and the headroom that it should have.",
     keys: &[
         key(
@@ -158,7 +158,7 @@ pub const PAUSES: TableSpec = TableSpec {
             "from",
             Files,
             ABSENT,
-            "a log or a list of pauses, or its parts, relative to the advice file; replaces the quantiles and `count`",
+            "a log or a list of pauses, or its parts, relative to the job file; replaces the quantiles and `count`",
         ),
         key("unit", Text, "from the heading", "the unit of bare numbers in a list of pauses, such as `ms`"),
         key(

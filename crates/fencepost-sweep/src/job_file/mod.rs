@@ -61,7 +61,7 @@ pub fn skimmed(path: &Path) -> String {
 }
 
 pub fn read_text(path: &Path) -> Result<String, Refused> {
-    let help = "name an advice file; `fencepost new advice` writes one to start from";
+    let help = "name a job file; `fencepost new advice` writes one to start from";
     TextFile::ADVICE.read(path).map_err(|error| Refused::unreadable(path, error, help))
 }
 
