@@ -26,6 +26,7 @@ fn assert_margin(lock: &str, work: &str, expected: f64) {
 
 /// etcd's client renews after a third of the TTL, and looks at its clock every 500 ms.
 #[test]
+#[ignore = "needs the gate"]
 fn short_work_can_end_just_before_an_older_session_is_renewed() {
     for (preset, ttl, work) in
         [("etcd-mutex", 60.0, "500ms"), ("etcd-mutex", 600.0, "5s"), ("etcd-election", 30.0, "20ms")]

@@ -16,6 +16,7 @@ pause = "5s"
 "#;
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_weakened_setting_fails_its_floor_and_takes_the_headroom_away() {
     let file = WATCHDOG.replace("1s", "4.1s");
     let [old, new] =

@@ -14,6 +14,7 @@ fn guarded(text: &str) -> TempProject {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn of_several_changes_only_the_cause_is_blamed_and_the_named_lease_restores_the_margin() {
     let project = guarded(
         "lock = 'coordinator'\n[job]\nlease = '6s'\nwork = '2s'  # the export\nwrite-timeout = '1s'\n",

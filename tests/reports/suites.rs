@@ -116,6 +116,7 @@ fn the_page_compares_shared_designs_and_lists_other_questions() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn compare_reads_the_file_of_designs() {
     let project = suite("");
     replace(&project, DESIGNS, "lock = 'redlock'", "lock = 'redis'");

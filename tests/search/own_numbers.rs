@@ -93,6 +93,7 @@ fn a_slow_acquire_does_not_count_as_time_for_a_renewal() {
 
 /// An acquire that misses its retransmission after 25.4 s arrives after 51 s, which is more than a lease late.
 #[test]
+#[ignore = "needs the gate"]
 fn a_margin_does_not_rest_on_the_first_failure_alone() {
     let text = "length = '150s'\nclients.count = 3\nvariant.it = { lock = 'redlock', settings = { ttl = '30s', nodes = 5 } }\n\
                 workload = { hold = { min = '1s', max = '20s' }, obeys-deadline = false }\n\

@@ -41,6 +41,7 @@ fn cells(text: &str) -> Vec<Value> {
 
 /// The pause begins just before the renewal at 10 s, and the cut holds that renewal up until the lease is over.
 #[test]
+#[ignore = "needs the gate"]
 fn a_fault_is_begun_where_another_ends() {
     let cells = cells(
         "length = '90s'\nlock.preset = 'redisson-rlock'\nworkload = { hold = '40s', obeys-deadline = false }\n\

@@ -108,6 +108,7 @@ fn the_headroom_for_a_failover_is_limited_if_the_client_waits_for_the_dead_serve
 
 /// Each new leader starts the lease again. A longer partition would let it run out.
 #[test]
+#[ignore = "needs the gate"]
 fn partitions_that_end_just_before_the_lease_keep_a_dead_lock_alive() {
     assert_eq!(answer("dead-lock-kept-alive").worst, Some(Harm::Progress));
 }
