@@ -34,6 +34,7 @@ impl RedisSettings {
 
 impl<E: Env, P: PubSub> RedisLock<E, P> {
     pub(super) async fn acquire_like_a_library(&self, ask: AcquireRequest) -> Acquired<RedisProof<E>> {
+        #[cfg(feature = "simulator")]
         if self.settings.has(RedisDefect::WatchdogOutlivesUnlock) {
             return self.acquire_detached(ask).await;
         }

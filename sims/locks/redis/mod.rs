@@ -16,6 +16,8 @@ pub(crate) mod projection;
 #[cfg(feature = "simulator")]
 mod recipes;
 mod reentry;
+#[cfg(feature = "simulator")]
+mod replacements;
 mod retry;
 mod settings;
 #[cfg(feature = "simulator")]

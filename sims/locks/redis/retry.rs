@@ -34,6 +34,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
     ///
     /// Any try may reach the store late, so this is only safe for commands that contain the unique value of
     /// `entry`.
+    #[cfg_attr(not(feature = "simulator"), expect(unused_variables, reason = "only a bug reads `entry`"))]
     pub(super) async fn send_with_retry(
         &self,
         purpose: Purpose,
@@ -42,6 +43,7 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
         command: impl Fn(bool) -> Command,
         mut again: impl FnMut(),
     ) -> RetryOutcome {
+        #[cfg(feature = "simulator")]
         if self.settings.splits_command(purpose) {
             return Box::pin(self.send_split(purpose, entry)).await;
         }
@@ -58,8 +60,9 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             }
             let command = command(last_unanswered.is_some());
             let reply = match self.settings.defects.is_any_planted() {
-                false => self.send(purpose, command).await,
+                #[cfg(feature = "simulator")]
                 true => Box::pin(self.send_with_defects(purpose, command)).await,
+                _ => self.send(purpose, command).await,
             };
             match reply {
                 reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered },

@@ -108,5 +108,8 @@ async fn a_vendored_project_builds_offline_and_has_no_planted_bug() {
 
     // An unoptimised program has a symbol for each function, with the name of its module.
     let symbols = String::from_utf8_lossy(&fs::read(program).unwrap()).into_owned();
-    assert!(symbols.contains("5redis8watchdog") && !symbols.contains("5redis9defective"));
+    assert!(symbols.contains("5redis8watchdog"));
+    for planted in ["5redis12replacements", "send_split", "send_with_defects"] {
+        assert!(!symbols.contains(planted), "{planted}");
+    }
 }
