@@ -135,11 +135,10 @@ fn audit(seed: u64, count: u64) {
     assert_eq!(wrong, 0, "seed {seed}: {wrong} of {} jobs have a wrong answer", numbers.len());
 }
 
-/// The job has Raft, renewal, and work for three leases.
 #[test]
 #[ignore = "needs the gate"]
 fn a_sample_of_jobs_gets_a_recommendation() {
-    audit(4, 1);
+    audit(4, 2);
 }
 
 #[test]
