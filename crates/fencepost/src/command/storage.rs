@@ -7,6 +7,8 @@ use fencepost_sweep::store::{
     Head, MeasurementScope, REPORTS, Store, StoredSweep, folder_name, point_latest,
 };
 use fencepost_sweep::{Refused, StopFlag, Summary};
+use std::fs;
+use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 /// If this environment variable is `never`, runs are stored only on request.
@@ -25,7 +27,7 @@ impl Drop for Storage {
     fn drop(&mut self) {
         if self.is_temporary {
             // Only this command knows the folder's name. Ignore errors: a leftover temporary folder is harmless.
-            let _ = std::fs::remove_dir_all(&self.store.dir);
+            let _ = fs::remove_dir_all(&self.store.dir);
         }
     }
 }
@@ -38,11 +40,12 @@ pub(super) enum Folder {
 }
 
 impl Folder {
-    /// The folder `out`, or else a new one in `reports` that is named after `what`.
+    /// The folder `out`, or else one that is created in `reports` and named after `what`.
     pub fn kept(out: Option<&Path>, what: &[String], began: &CommandStart) -> Folder {
+        let name = folder_name(&began.at(), what);
         match out {
             Some(out) => Folder::Named(out.to_owned()),
-            None => Folder::InReports(unused_name(&folder_name(&began.at(), what), &began.token())),
+            None => Folder::InReports(take_folder(Path::new(REPORTS), &name, &began.token())),
         }
     }
 
@@ -78,16 +81,19 @@ pub(super) fn may_keep_unasked() -> bool {
     std::env::var_os(STORE_VARIABLE).is_none_or(|value| value != "never")
 }
 
-/// Returns a folder name for the run. If another run has taken `name`, because it began in the same second,
-/// a number is added.
-fn unused_name(name: &str, token: &str) -> String {
+/// Creates the folder of a run in `reports`, and returns its name. If another run has taken `name`, because it began in
+/// the same second, a number is added.
+fn take_folder(reports: &Path, name: &str, token: &str) -> String {
     let mut names =
         [name.to_owned()].into_iter().chain((2..MAX_SUFFIX).map(|number| format!("{name}-{number}")));
-    let is_free = |name: &String| {
-        let dir = Path::new(REPORTS).join(name);
-        !dir.exists() || Store::is_begun_by(&dir, token)
+    // If a folder cannot be created at all, `Folder::open` names the cause.
+    let _ = fs::create_dir_all(reports);
+    let take = |name: &String| {
+        let dir = reports.join(name);
+        let exists = fs::create_dir(&dir).is_err_and(|error| error.kind() == ErrorKind::AlreadyExists);
+        !exists || Store::is_begun_by(&dir, token)
     };
-    names.find(is_free).unwrap_or_else(|| name.to_owned())
+    names.find(take).unwrap_or_else(|| name.to_owned())
 }
 
 impl Storage {
@@ -108,5 +114,17 @@ impl Storage {
         let mut summary = Summary::of_stored(&StoredSweep::open(&self.store.dir)?.count_runs()?.rows);
         summary.take_runs(&Summary { stopped: stop.is_raised(), ..swept.clone() });
         Ok(summary)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn runs_of_one_second_get_their_own_folders_before_any_has_written() {
+        let project = tempfile::tempdir().unwrap();
+        let names = ["a", "b", "c"].map(|token| take_folder(&project.path().join(REPORTS), "run", token));
+        assert_eq!(names, ["run", "run-2", "run-3"]);
     }
 }

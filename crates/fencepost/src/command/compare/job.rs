@@ -24,6 +24,7 @@ use fencepost_sweep::{
     Catalogue, Exit, Refused, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Seeds, Selection, StopFlag,
     SweepOptions, find_fatal_run,
 };
+use std::path::Path;
 use std::sync::Mutex;
 
 pub(super) fn compare(
@@ -33,6 +34,14 @@ pub(super) fn compare(
     supervision: &Supervision,
     stop: &StopFlag,
 ) -> Outcome {
+    // All refusals come before the folder, so that they leave nothing behind.
+    request.selection(catalogue, Path::new(SCENARIO_FOLDER))?;
+    let mut options = sweep_options(&args.execution, args.seeds)?;
+    let watch = supervision.watch(options.threads());
+    options.watch = Some(watch);
+    let reports = RequestedReports::new(args.junit.as_deref(), args.format == Some(RunFormat::Github), None)?;
+    check_writable(&[args.html.as_deref()])?;
+
     let suspects = supervision.suspects();
     let folder = match suspects.is_none() && (args.out.is_some() || may_keep_unasked()) {
         true => Folder::kept(args.out.as_deref(), &["compare".to_owned()], &supervision.began()),
@@ -40,11 +49,6 @@ pub(super) fn compare(
     };
     let mut selection = request.selection(catalogue, &folder.path().join(SCENARIO_FOLDER))?;
     selection.fatal_runs = supervision.fatal_sweep_runs();
-    let mut options = sweep_options(&args.execution, args.seeds)?;
-    let watch = supervision.watch(options.threads());
-    options.watch = Some(watch);
-    let reports = RequestedReports::new(args.junit.as_deref(), args.format == Some(RunFormat::Github), None)?;
-    check_writable(&[args.html.as_deref()])?;
     let (monitor, fatal_plans) = (supervision.watch_plans(), &supervision.fatal_plans(&selection));
     if let Some(suspects) = &suspects {
         find_fatal_run(catalogue, &selection, suspects, options.runtime, watch);
