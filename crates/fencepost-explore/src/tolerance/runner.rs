@@ -100,6 +100,8 @@ pub(super) struct Runner<'a> {
     pub from_twin: TwinRuns,
     /// The tenures that were recorded for attacks, by their recipes and numbers.
     pub further_tenures: BTreeMap<(Recipe, u64), Rc<Tenure>>,
+    /// The same tenures, by the addresses of their worlds. Only for lookups, because addresses differ between processes.
+    pub further_by_world: BTreeMap<*const World, Rc<Tenure>>,
     pub start_parts: StartParts,
     /// The properties that some run could not judge.
     unjudged: BTreeSet<&'static str>,
@@ -143,6 +145,7 @@ impl<'a> Runner<'a> {
             for_twin: None,
             from_twin: TwinRuns::default(),
             further_tenures: BTreeMap::new(),
+            further_by_world: BTreeMap::new(),
             start_parts: StartParts::default(),
             unjudged: BTreeSet::new(),
             contested: BTreeSet::new(),

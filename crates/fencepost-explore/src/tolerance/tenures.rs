@@ -71,7 +71,7 @@ impl Tenures {
 
     /// The tenure that a candidate strikes, among these and the further ones. `None` if its world was not recorded.
     pub fn of<'t>(&'t self, runner: &'t Runner<'_>, candidate: &Candidate) -> Option<&'t Tenure> {
-        let further = runner.further_tenures.values().map(|tenure| &**tenure);
+        let further = runner.further_by_world.get(&Arc::as_ptr(&candidate.world)).map(Rc::as_ref);
         self.all.iter().chain(further).find(|tenure| Arc::ptr_eq(&tenure.world, &candidate.world))
     }
 }
@@ -122,7 +122,9 @@ pub(super) fn tenure_with_luck(
         tenure.usual.clear();
         tenure.starts.iter_mut().for_each(|start| runner.start_parts.share(start));
         tenure.starts.shrink_to_fit();
-        runner.further_tenures.insert(key, Rc::new(tenure));
+        let tenure = Rc::new(tenure);
+        runner.further_by_world.insert(Arc::as_ptr(&tenure.world), tenure.clone());
+        runner.further_tenures.insert(key, tenure);
     }
     Ok(runner.further_tenures.get(&key).cloned())
 }
