@@ -69,7 +69,7 @@ pub use heartbeat::Heartbeat;
 pub use interruption::{INTERRUPTED, Interruption};
 pub use invariant::ReportedState;
 pub use machine::{DeathCause, Disk, EPOCH, MachineClock};
-pub use memory::RunAllocator;
+pub use memory::{RunAllocator, return_free_memory};
 pub use network::LinkId;
 #[doc(hidden)]
 pub use observer::OUTLINE_LIMIT;

@@ -31,6 +31,16 @@ const REGION: usize = 1 << 28;
 #[derive(Clone, Copy, Debug)]
 pub struct RunAllocator;
 
+/// Returns freed memory to the operating system. glibc would keep as much as the largest run of each thread has needed.
+#[doc(hidden)]
+pub fn return_free_memory() {
+    #[cfg(all(target_os = "linux", target_env = "gnu"))]
+    // SAFETY: the call has no preconditions, and changes no block that is in use.
+    unsafe {
+        libc::malloc_trim(0);
+    }
+}
+
 /// The lists of free blocks that a run uses.
 #[repr(C)]
 struct Pool {

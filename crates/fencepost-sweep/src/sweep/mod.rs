@@ -15,7 +15,7 @@ use crate::{
     Selection, Started, StopFlag, Summary, threads,
 };
 use fencepost_model::UnusedValue;
-use fencepost_sim::{INTERRUPTED, RunOptions, Runtime};
+use fencepost_sim::{INTERRUPTED, RunOptions, Runtime, return_free_memory};
 use std::num::NonZero;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -351,6 +351,10 @@ impl SweepReporter<'_, '_> {
             (self.on_event)(&event);
             let RunEvent::Row(row) = event else { unreachable!("the event was just built from a row") };
             self.rows.push(*row);
+            // The next scenario may need far less memory, as after one with 10,000 clients.
+            if self.work.rows.get(index + 1).is_some_and(|next| next.scenario.id != row_work.scenario.id) {
+                return_free_memory();
+            }
         }
     }
 }
