@@ -6,7 +6,7 @@ use cargo_metadata::MetadataCommand;
 use std::collections::BTreeSet;
 
 /// The crates from the lowest layer to the highest, as in crates/README.md.
-const LAYERS: [&str; 25] = [
+const LAYERS: [&str; 26] = [
     "fencepost-model",
     "fencepost-check",
     "fencepost-history",
@@ -15,6 +15,7 @@ const LAYERS: [&str; 25] = [
     "fencepost-scenario",
     "fencepost-lock",
     "fencepost-sim",
+    "fencepost-allocator",
     "fencepost-sweep",
     "fencepost-explore",
     "fencepost-verify",

@@ -18,6 +18,4 @@ mod simulator;
 mod support;
 mod verdicts;
 
-/// The same allocator as in the `fencepost` binary.
-#[global_allocator]
-static ALLOCATOR: fencepost_sim::RunAllocator = fencepost_sim::RunAllocator;
+use fencepost_allocator as _;

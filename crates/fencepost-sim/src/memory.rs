@@ -257,7 +257,7 @@ unsafe fn free_uncached(block: *mut u8, layout: Layout) {
 // alignment. Blocks from the system allocator are returned to it with their original layout: that of their
 // size class if they have one, and the requested layout otherwise.
 unsafe impl GlobalAlloc for RunAllocator {
-    // These methods must not be `#[inline]`: that would compile them into the binary crate, which is not optimised.
+    #[inline]
     unsafe fn alloc(&self, layout: Layout) -> *mut u8 {
         // SAFETY: only this thread uses the active pool. The caller promises that the size is not zero.
         unsafe {
@@ -266,6 +266,7 @@ unsafe impl GlobalAlloc for RunAllocator {
         }
     }
 
+    #[inline]
     unsafe fn dealloc(&self, block: *mut u8, layout: Layout) {
         // SAFETY: only this thread uses the active pool. The block was allocated with this layout.
         unsafe {

@@ -1,8 +1,6 @@
 //! The `fencepost` binary: the command line with the built-in locks.
 
-/// An allocator that speeds up the many short runs of searches and sweeps.
-#[global_allocator]
-static ALLOCATOR: fencepost::sim::RunAllocator = fencepost::sim::RunAllocator;
+use fencepost_allocator as _;
 
 fn main() -> std::process::ExitCode {
     fencepost::run_cli(fencepost::catalogue())

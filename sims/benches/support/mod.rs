@@ -5,12 +5,9 @@ pub mod heap_loop;
 pub mod plans;
 pub mod tiny;
 
+use fencepost_allocator as _;
 use fencepost_scenario::Scenario;
 use fencepost_sweep::Catalogue;
-
-/// The same allocator as in the `fencepost` binary.
-#[global_allocator]
-static ALLOCATOR: fencepost_sim::RunAllocator = fencepost_sim::RunAllocator;
 
 /// The sizes of the message throughput benchmarks, as (clients, seconds of virtual time). Each run is long
 /// enough to make its start-up cost negligible.
