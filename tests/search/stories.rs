@@ -24,6 +24,12 @@ fn a_refused_release_is_told_as_a_failure() {
 }
 
 #[test]
+fn a_release_without_an_answer_is_told_as_an_attempt() {
+    let told = ["c3.1 wrote at 0.651s, then tried to release the lock"];
+    TempProject::new().run("replay release-not-retried/gives-up@0").expect(0, &told);
+}
+
+#[test]
 fn a_wrong_clock_is_told_although_it_has_no_event() {
     let lock = "lock = 'sql-lease'\nsettings = { ttl = '2s', clock = 'client' }";
     let text = story(lock, &["skew = { who = 'c2', by = '5s' }"]);

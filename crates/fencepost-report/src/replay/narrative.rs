@@ -208,6 +208,7 @@ impl Narrator<'_> {
                 let what = match why {
                     BeliefEnd::Released => match self.release_outcome(owner, index) {
                         Some(Outcome::Refused { .. }) => "failed to release the lock",
+                        Some(Outcome::Unknown) => "tried to release the lock",
                         _ => "released the lock",
                     },
                     BeliefEnd::Lost => "was told that it had lost the lock",
