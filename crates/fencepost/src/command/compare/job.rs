@@ -34,7 +34,7 @@ pub(super) fn compare(
     supervision: &Supervision,
     stop: &StopFlag,
 ) -> Outcome {
-    // All refusals come before the folder, so that they leave nothing behind.
+    // All refusals come before the folder, so that they leave nothing behind. The scenarios are made again with its path.
     request.selection(catalogue, Path::new(SCENARIO_FOLDER))?;
     let mut options = sweep_options(&args.execution, args.seeds)?;
     let watch = supervision.watch(options.threads());
