@@ -9,6 +9,34 @@ permissions:
   contents: read
 
 jobs:
+  # A push runs only a sixth of the tests of real programs.
+  whole-gate:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 180
+    # The same machine as that of the gate in ci.yml.
+    container:
+      image: rust:1.100-bookworm
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: real/systems/go/go.mod
+          cache: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
+      - uses: actions/setup-python@v7
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-java@v6
+        with:
+          distribution: temurin
+          java-version: 25
+      - run: rustup component add rustfmt clippy
+      - run: git config --system --add safe.directory "$PWD"
+      - run: bash .ci/run --all
+
   part:
     strategy:
       fail-fast: false

@@ -34,16 +34,19 @@ mod tidy;
 mod time_limit;
 mod tools;
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::process::ExitCode;
 
 use crate::gate::part::Part;
 use crate::gate::partition::Partition;
+use crate::gate::plan::Plan;
+use crate::gate::sixth::{self, Sixth};
+use crate::long::LongPlan;
 use crate::outcome::TaskOutcome;
 use crate::process::root;
 use crate::programs::ProgramSelection;
 
-use clap::{Parser, Subcommand};
+use clap::{Parser, Subcommand, value_parser};
 
 #[derive(Parser)]
 #[command(bin_name = "cargo xtask", about = "The project's chores")]
@@ -56,21 +59,27 @@ struct Cli {
 enum Task {
     /// Run the gate, or some of its parts
     Test {
-        /// The parts to run [default: all]
+        /// The parts to run whole [default: all parts, with a sixth of the tests of real programs]
         #[arg(value_enum)]
         parts: Vec<Part>,
         /// The same as `lints workbench`
         #[arg(long, conflicts_with_all = ["parts", "long"], hide = true)]
         fast: bool,
-        /// The same as all parts
+        /// The same as naming no part
         #[arg(long, conflicts_with_all = ["parts", "fast", "long"], hide = true)]
         quick: bool,
-        /// Run the long sweeps in place of the gate. Those that do not fit into two core-hours take turns
+        /// In place of the gate, run the audit and a sixth of the other long sweeps
         #[arg(long, conflicts_with = "parts")]
         long: bool,
-        /// Run every long sweep, which takes many hours
-        #[arg(long, requires = "long")]
+        /// Run all six sixths. With `--long`, that takes many hours
+        #[arg(long)]
         all: bool,
+        /// Run this sixth, from 1 to 6 [default: the commit's hash chooses it]
+        #[arg(long, value_name = "K", conflicts_with = "all", value_parser = value_parser!(u8).range(1..=i64::from(sixth::COUNT)))]
+        sixth: Option<u8>,
+        /// Build the tests, and only print the steps and tests that would run
+        #[arg(long)]
+        list: bool,
         /// The seed from which the audit of `--long` draws its settings [default: a new one]
         #[arg(long, requires = "long")]
         seed: Option<u32>,
@@ -107,7 +116,7 @@ enum Task {
     Packages(packages::Options),
     /// Recreate the example report in reports/gallery
     Gallery,
-    /// Measure times, instructions and memory; fail if instructions or memory exceed their limits
+    /// Measure times, instructions and memory; fail if fencepost has become slower or larger
     Bench {
         /// Take only this measurement [default: `times`, `instructions` and `memory`]
         #[arg(long, value_enum)]
@@ -137,6 +146,15 @@ enum Task {
     },
 }
 
+/// The sixth that a run of the tests includes; `None` for all.
+fn choose_sixth(root: &Path, number: Option<u8>, runs_whole: bool) -> Option<Sixth> {
+    match number {
+        Some(number) => Some(Sixth::named(number)),
+        None if runs_whole => None,
+        None => Some(Sixth::of_checkout(root)),
+    }
+}
+
 fn main() -> ExitCode {
     if let Some(path) = tools::search_path() {
         // SAFETY: no other thread exists yet.
@@ -144,16 +162,17 @@ fn main() -> ExitCode {
     }
     let root = root();
     let outcome = match Cli::parse().task {
-        Task::Test { long: true, all, seed, partition, .. } => {
-            long::run(&root, long::Options { runs_all: all, seed, partition })
+        Task::Test { long: true, all, sixth, list, seed, partition, .. } => {
+            let sixth = choose_sixth(&root, sixth, all);
+            let plan = LongPlan { sixth, seed: seed.unwrap_or_else(long::new_seed), partition };
+            if list { long::list(&root, &plan).into() } else { long::run(&root, &plan) }
         }
-        Task::Test { parts, fast, partition, after, .. } => {
-            let parts = match &parts[..] {
-                [] if fast => &[Part::Lints, Part::Workbench][..],
-                [] => &Part::ALL,
-                named => named,
-            };
-            gate::run(&root, parts, partition, after.as_deref())
+        Task::Test { parts, fast, all, sixth, list, partition, after, .. } => {
+            let named = if fast { vec![Part::Lints, Part::Workbench] } else { parts };
+            let sixth = choose_sixth(&root, sixth, all || !named.is_empty());
+            let parts = if named.is_empty() { Part::ALL.to_vec() } else { named };
+            let plan = Plan { parts, sixth, partition };
+            if list { gate::list(&root, &plan).into() } else { gate::run(&root, &plan, after.as_deref()) }
         }
         Task::Tidy => tidy::run(&root),
         Task::Shipped { words } => shipped::run(&root, &words),

@@ -5,19 +5,22 @@ mod head_start;
 pub mod needs;
 pub mod part;
 pub mod partition;
+pub mod plan;
 mod processors;
 pub mod queue;
+pub mod sixth;
 mod steps;
 pub mod summary;
 pub mod test_list;
 pub mod test_results;
 
+use std::io;
 use std::path::Path;
 
-use crate::gate::needs::{LONG, Needs};
+use crate::gate::needs::Needs;
 use crate::gate::part::Part;
-use crate::gate::partition::Partition;
-use crate::gate::steps::{COMPONENTS, STEPS, Step, StepAction};
+use crate::gate::plan::Plan;
+use crate::gate::steps::{COMPONENTS, Step, StepAction};
 use crate::gate::summary::StepResult;
 use crate::gate::test_list::ListedTest;
 use crate::gate::test_results::TestResults;
@@ -26,26 +29,52 @@ use crate::process::{self, BuildRuntime};
 use crate::programs::{self, ProgramSelection};
 use crate::{packages, tidy};
 
-/// Runs the steps of these parts. After a failed step, the others still run.
+/// Runs the steps of the plan. After a failed step, the others still run.
 /// `log` has the output of plain `cargo test`, if that has already run.
-pub fn run(root: &Path, parts: &[Part], partition: Partition, log: Option<&Path>) -> TaskOutcome {
-    let mut gate = Gate { root, partition, needs: Needs::of(ProgramSelection::Tested), other_tests: None };
-    let is_shared = |step: &Step| matches!(step.action, StepAction::OtherTests);
-    let is_wanted = |step: &&Step| parts.contains(&step.part) && (partition.is_first() || is_shared(step));
-    let steps = Vec::from_iter(STEPS.iter().filter(is_wanted));
+pub fn run(root: &Path, plan: &Plan, log: Option<&Path>) -> TaskOutcome {
+    if let Some(sixth) = &plan.sixth {
+        println!("Of the tests of real programs, this run has {sixth}.");
+    }
+    let mut gate = Gate { root, plan, needs: Needs::of(ProgramSelection::Tested), other_tests: None };
+    let steps = plan.steps().chosen;
     let actions = Vec::from_iter(steps.iter().map(|step| &step.action));
     let mut rows: Vec<StepResult> = std::thread::scope(|scope| {
         scope.spawn(|| head_start::compile(root, &actions));
         steps.iter().map(|step| gate.announce_and_run(step, log)).collect()
     });
     rows.sort_by_key(|row| Part::ALL.iter().position(|part| part.word() == row.part));
-    summary::finish(&rows, &gate.needs)
+    let in_other_sixths = rows.iter().map(|row| row.tests.in_other_sixths).sum();
+    summary::finish(&rows, &gate.needs, &plan.note(in_other_sixths))
+}
+
+/// Prints the steps and tests that [`run`] would run, one on each line. Plain `cargo test` counts as one step.
+pub fn list(root: &Path, plan: &Plan) -> io::Result<()> {
+    let tests = other_tests(root).map_err(io::Error::other)?;
+    for step in plan.steps().chosen {
+        let part = step.part.word();
+        if !matches!(step.action, StepAction::OtherTests) {
+            println!("{part}: step {}", step.name);
+            continue;
+        }
+        for test in plan.tests(step.part, &tests).map_err(io::Error::other)?.chosen {
+            let folder = test.folder.strip_prefix(root).unwrap_or(&test.folder);
+            println!("{part}: test {} {} {}", folder.display(), test.target, test.name);
+        }
+    }
+    Ok(())
+}
+
+/// Builds and lists the tests that plain `cargo test` leaves out.
+fn other_tests(root: &Path) -> Result<Vec<ListedTest>, String> {
+    let tests = test_list::beyond_cargo_test(root).map_err(|error| error.to_string())?;
+    plan::check_names(&tests)?;
+    Ok(tests)
 }
 
 /// The state that steps pass on to later ones.
 struct Gate<'a> {
     root: &'a Path,
-    partition: Partition,
+    plan: &'a Plan,
     needs: Needs,
     /// The tests that plain `cargo test` leaves out; `None` until a step needs them.
     other_tests: Option<Result<Vec<ListedTest>, String>>,
@@ -88,13 +117,11 @@ impl Gate<'_> {
     }
 
     fn run_other_tests(&mut self, part: Part, results: &mut TestResults) -> Result<TaskOutcome, String> {
-        let list = || test_list::beyond_cargo_test(self.root).map_err(|error| error.to_string());
-        let mut tests = self.other_tests.get_or_insert_with(list).clone()?;
-        tests.retain(|test| Part::of(test) == part);
-        let (sweeps, tests): (Vec<_>, Vec<_>) = tests.into_iter().partition(|test| test.needs(LONG));
-        sweeps.iter().try_for_each(needs::check_spelling)?;
-        results.left_out = sweeps.len();
-        let selection = self.needs.select(self.root, self.partition.share(tests))?;
+        let all = self.other_tests.get_or_insert_with(|| other_tests(self.root)).clone()?;
+        let tests = self.plan.tests(part, &all)?;
+        results.long_sweeps_left_out = tests.long_sweeps;
+        results.in_other_sixths = tests.in_other_sixths;
+        let selection = self.needs.select(self.root, tests.chosen)?;
         Ok(queue::run(selection, results))
     }
 }

@@ -15,7 +15,7 @@ use std::process::Command;
 /// The need of a test that only `--long` runs.
 pub const LONG: &str = "--long";
 /// The need of a test that needs only Rust, but takes too long for plain `cargo test`.
-const GATE: &str = "the gate";
+pub const GATE: &str = "the gate";
 /// The installed projects in `examples`, and the clients in `systems`.
 pub const EXAMPLES: &str = "examples";
 /// Chromium and its driver.

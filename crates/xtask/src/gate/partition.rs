@@ -1,4 +1,4 @@
-//! Shares the tests or the sweeps among several machines.
+//! Shares the tests or the sweeps among several machines, or among the sixths.
 
 use std::str::FromStr;
 
@@ -10,6 +10,11 @@ pub struct Partition {
 }
 
 impl Partition {
+    pub fn new(number: usize, count: usize) -> Partition {
+        assert!((1..=count).contains(&number), "there is no part {number} of {count}");
+        Partition { number, count }
+    }
+
     /// The first machine also takes the steps that cannot be shared.
     pub fn is_first(self) -> bool {
         self.number == 1

@@ -11,6 +11,8 @@ pub struct Step {
     pub part: Part,
     pub name: &'static str,
     pub action: StepAction,
+    /// Whether the step runs in only one sixth.
+    pub takes_turns: bool,
 }
 
 pub enum StepAction {
@@ -33,7 +35,11 @@ pub enum StepAction {
 }
 
 const fn step(part: Part, name: &'static str, action: StepAction) -> Step {
-    Step { part, name, action }
+    Step { part, name, action, takes_turns: false }
+}
+
+const fn step_in_turns(part: Part, name: &'static str, action: StepAction) -> Step {
+    Step { part, name, action, takes_turns: true }
 }
 
 const fn lint(name: &'static str, arguments: &'static str) -> Step {
@@ -44,9 +50,21 @@ pub const STEPS: &[Step] = &[
     lint("format", "fmt --all --check"),
     step(Lints, "tidy", StepAction::Tidy),
     step(Lints, "shell scripts", StepAction::ShellLints),
-    // These two come early, because they leave a processor idle, which meanwhile compiles for the later steps.
+    // These two leave a processor idle, which meanwhile compiles the tests.
     step(Try, "programs", StepAction::Programs),
     step(Try, "example services", StepAction::ServiceLints),
+    step(Workbench, "cargo test", StepAction::CargoTest),
+    step(Workbench, "other tests", StepAction::OtherTests),
+    step(Systems, "tests", StepAction::OtherTests),
+    step(Try, "tests", StepAction::OtherTests),
+    step_in_turns(Try, "known bugs", StepAction::KnownBugs),
+    step_in_turns(
+        Workbench,
+        "object stores",
+        StepAction::Cargo(Bare, "test --manifest-path crates/fencepost-copy/Cargo.toml"),
+    ),
+    step(Workbench, "doc tests", StepAction::OtherDocTests),
+    // These come last, so that they are compiled while tests wait for servers, or for the last test of a part.
     lint("clippy", "clippy --workspace --all-targets -- -D warnings"),
     lint("clippy without `full`", "clippy -p fencepost --no-default-features -- -D warnings"),
     // Only this step builds the catalogue without the simulator.
@@ -66,17 +84,6 @@ pub const STEPS: &[Step] = &[
         "clippy --manifest-path sims/examples/peers/Cargo.toml --target-dir sims/examples/openraft/target --workspace -- -D warnings",
     ),
     lint("documentation", "doc --workspace --no-deps"),
-    step(Workbench, "cargo test", StepAction::CargoTest),
-    step(Workbench, "other tests", StepAction::OtherTests),
-    step(Workbench, "doc tests", StepAction::OtherDocTests),
-    step(
-        Workbench,
-        "object stores",
-        StepAction::Cargo(Bare, "test --manifest-path crates/fencepost-copy/Cargo.toml"),
-    ),
-    step(Systems, "tests", StepAction::OtherTests),
-    step(Try, "tests", StepAction::OtherTests),
-    step(Try, "known bugs", StepAction::KnownBugs),
 ];
 
 pub const SCRIPTS: [&str; 9] = [

@@ -36,13 +36,13 @@ impl StepResult {
 }
 
 /// The processor time of all steps so far; zero on a system without `/proc`.
-pub fn processor_seconds() -> f64 {
+fn processor_seconds() -> f64 {
     seconds_of_children().unwrap_or_default()
 }
 
-/// Prints the summary, and returns the outcome that sets the exit code.
-pub fn finish(rows: &[StepResult], needs: &Needs) -> TaskOutcome {
-    print!("\n{}", summary(rows, &needs.cures()));
+/// Prints the summary, and returns the outcome that sets the exit code. `note` has the lines about what was left out.
+pub fn finish(rows: &[StepResult], needs: &Needs, note: &str) -> TaskOutcome {
+    print!("\n{}", summary(rows, &needs.cures(), note));
     ending(verdict(rows), process::is_ci())
 }
 
@@ -60,7 +60,7 @@ fn verdict(rows: &[StepResult]) -> TaskOutcome {
     rows.iter().map(|row| row.outcome.clone()).max().unwrap_or_else(TaskOutcome::failed)
 }
 
-fn summary(rows: &[StepResult], cures: &str) -> String {
+fn summary(rows: &[StepResult], cures: &str, note: &str) -> String {
     let mut all = TestResults::default();
     rows.iter().for_each(|row| all.add(&row.tests));
     let mut text: String =
@@ -75,13 +75,16 @@ fn summary(rows: &[StepResult], cures: &str) -> String {
             all.times.iter().take(SLOWEST).map(|(seconds, test)| format!("{seconds:>7.1}  {test}\n"));
         let _ = writeln!(text, "seconds  slowest tests\n{}", String::from_iter(slowest));
     }
+    if !note.is_empty() {
+        let _ = writeln!(text, "{note}");
+    }
     for failure in &all.failures {
         let _ = writeln!(text, "{failure}");
     }
     if all.binaries > 0 {
         let _ = writeln!(text, "{}", all.total(rows.iter().map(|row| row.seconds).sum()));
     }
-    let _ = writeln!(text, "{}", last_line(rows, all.left_out));
+    let _ = writeln!(text, "{}", last_line(rows, &all));
     text
 }
 
@@ -108,14 +111,19 @@ fn line(label: &str, steps: &[StepResult], note: &str) -> String {
     format!("{}\n", line.trim_end())
 }
 
-fn last_line(rows: &[StepResult], left_out: usize) -> String {
+fn last_line(rows: &[StepResult], all: &TestResults) -> String {
     let mut notes = Vec::new();
     for word in ["FAILED", "NOT RUN"] {
         let steps = rows.iter().filter(|row| row.outcome.word() == word);
         let names = Vec::from_iter(steps.map(|row| format!("{} of {}", row.name, row.part)));
         notes.extend((!names.is_empty()).then(|| format!("{word}: {}", names.join(", "))));
     }
-    notes.extend((left_out > 0).then(|| format!("{left_out} long sweeps left out")));
+    if all.in_other_sixths > 0 {
+        notes.push(format!("{} tests of other sixths left out", all.in_other_sixths));
+    }
+    if all.long_sweeps_left_out > 0 {
+        notes.push(format!("{} long sweeps left out", all.long_sweeps_left_out));
+    }
     let word = match verdict(rows) {
         TaskOutcome::Passed => "passed",
         TaskOutcome::NotRun(_) => "incomplete",
@@ -159,9 +167,9 @@ in all                   FAILED          3          6
 
 lints, try: failed (FAILED: clippy of lints; NOT RUN: format of lints)
 ";
-        assert_eq!(summary(&rows, ""), expected);
-        assert_eq!(last_line(&rows[2..], 0), "try: passed");
-        assert!(last_line(&rows[..1], 0).starts_with("lints: incomplete"));
+        assert_eq!(summary(&rows, "", ""), expected);
+        assert_eq!(last_line(&rows[2..], &TestResults::default()), "try: passed");
+        assert!(last_line(&rows[..1], &TestResults::default()).starts_with("lints: incomplete"));
     }
 
     #[test]
@@ -169,7 +177,7 @@ lints, try: failed (FAILED: clippy of lints; NOT RUN: format of lints)
         let not_run = vec![("a::b".into(), "etcd".into())];
         let tests = TestResults { binaries: 1, passed: 7, not_run, ..TestResults::default() };
         let rows = [StepResult { tests, ..row("systems", "tests", TaskOutcome::NotRun(String::new())) }];
-        let text = summary(&rows, "etcd  install it\n");
+        let text = summary(&rows, "etcd  install it\n", "");
         for part in [
             "NOT RUN a::b: needs etcd",
             "install it",
@@ -187,7 +195,7 @@ lints, try: failed (FAILED: clippy of lints; NOT RUN: format of lints)
         let mut tests = TestResults::default();
         tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 0 filtered out");
         let rows = [StepResult { tests, ..row("try", "tests", TaskOutcome::Passed) }];
-        assert!(summary(&rows, "").contains("\ntest result: ok. 7 passed; 0 failed; 0 ignored;"));
+        assert!(summary(&rows, "", "").contains("\ntest result: ok. 7 passed; 0 failed; 0 ignored;"));
     }
 
     #[test]
@@ -195,7 +203,7 @@ lints, try: failed (FAILED: clippy of lints; NOT RUN: format of lints)
         let mut tests = TestResults::default();
         tests.read("test short ... ok <9.000s>");
         tests.read("test long ... FAILED <12.340s>");
-        let text = summary(&[StepResult { tests, ..row("try", "tests", TaskOutcome::failed()) }], "");
+        let text = summary(&[StepResult { tests, ..row("try", "tests", TaskOutcome::failed()) }], "", "");
         assert!(text.contains("tests\n   12.3  long\n    9.0  short\n\ntest long ... FAILED\n"), "{text}");
     }
 
@@ -203,9 +211,15 @@ lints, try: failed (FAILED: clippy of lints; NOT RUN: format of lints)
     fn filtered_tests_are_counted() {
         let mut tests = TestResults::default();
         tests.read("test result: ok. 7 passed; 0 failed; 0 ignored; 0 measured; 90 filtered out");
-        tests.left_out = 3;
-        let text = summary(&[StepResult { tests, ..row("try", "tests", TaskOutcome::Passed) }], "");
-        assert!(text.contains("; 3 filtered out;"), "{text}");
-        assert!(text.ends_with("try: passed (3 long sweeps left out)\n"), "{text}");
+        tests.long_sweeps_left_out = 3;
+        tests.in_other_sixths = 20;
+        let text =
+            summary(&[StepResult { tests, ..row("try", "tests", TaskOutcome::Passed) }], "", "The note.\n");
+        assert!(text.contains("\nThe note.\n"), "{text}");
+        assert!(text.contains("; 23 filtered out;"), "{text}");
+        assert!(
+            text.ends_with("try: passed (20 tests of other sixths left out; 3 long sweeps left out)\n"),
+            "{text}"
+        );
     }
 }

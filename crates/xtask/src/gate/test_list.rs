@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 
 /// It reuses the build of plain `cargo test`, because both select the same features. `tests/layering.rs` checks that.
-pub const BUILD: [&str; 3] = ["test", "--workspace", "--no-run"];
+/// It leaves out the examples, which no test runs. Clippy checks them.
+pub const BUILD: [&str; 4] = ["test", "--workspace", "--tests", "--no-run"];
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ListedTest {

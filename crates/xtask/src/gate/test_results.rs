@@ -12,8 +12,9 @@ pub struct TestResults {
     pub ignored: u32,
     /// The names of these tests, each with the text of its attribute.
     pub reasons: Vec<(String, String)>,
-    /// The number of long sweeps that were left out.
-    pub left_out: usize,
+    pub long_sweeps_left_out: usize,
+    /// The number of tests of real programs that were left out, because it was not their turn.
+    pub in_other_sixths: usize,
     /// The tests that this machine cannot run, each with what it lacks.
     pub not_run: Vec<(String, String)>,
     /// The lines that name failed tests.
@@ -57,7 +58,8 @@ impl TestResults {
         self.binaries += other.binaries;
         self.passed += other.passed;
         self.failed += other.failed;
-        self.left_out += other.left_out;
+        self.long_sweeps_left_out += other.long_sweeps_left_out;
+        self.in_other_sixths += other.in_other_sixths;
         self.not_run.extend_from_slice(&other.not_run);
         self.failures.extend_from_slice(&other.failures);
         self.times.extend_from_slice(&other.times);
@@ -94,7 +96,9 @@ impl TestResults {
     /// The sum of all results, in the format that cargo uses for one binary.
     pub fn total(&self, seconds: f64) -> String {
         let word = if self.failed == 0 { "ok" } else { "FAILED" };
-        let (TestResults { passed, failed, left_out, .. }, ignored) = (self, self.not_run.len());
+        let TestResults { passed, failed, .. } = self;
+        let ignored = self.not_run.len();
+        let left_out = self.long_sweeps_left_out + self.in_other_sixths;
         format!(
             "test result: {word}. {passed} passed; {failed} failed; {ignored} ignored; 0 measured; \
              {left_out} filtered out; finished in {seconds:.2}s"

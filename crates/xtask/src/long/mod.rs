@@ -1,13 +1,11 @@
-//! `cargo xtask test --long` runs the sweeps that are too long for the gate, within two hours of processor time.
-//!
-//! The audit and `compare` run whole. The suites, `verify` and the other sweeps share the rest of the time, and take turns.
+//! `cargo xtask test --long` runs the audit, and a sixth of the other sweeps that are too long for the gate.
 
 mod sweeps;
-mod turns;
 
 use crate::gate::needs::Needs;
 use crate::gate::partition::Partition;
-use crate::gate::summary::{self, StepResult, processor_seconds};
+use crate::gate::sixth::{Division, Sixth};
+use crate::gate::summary::{self, StepResult};
 use crate::gate::test_list;
 use crate::gate::test_results::TestResults;
 use crate::outcome::TaskOutcome;
@@ -15,108 +13,158 @@ use crate::programs::ProgramSelection;
 use crate::{process, shipped};
 use std::io;
 use std::path::Path;
-use sweeps::{Sweep, SweepGroup};
-use turns::Turns;
+use sweeps::{Group, Sweep};
 
 const PART: &str = "long";
-/// No further turn begins after this much processor time. The longest sweep takes about 20 minutes.
-const LAST_TURN_SECONDS: f64 = 100.0 * 60.0;
 
-#[derive(Clone, Copy)]
-pub struct Options {
-    pub runs_all: bool,
-    /// `None` for a new one.
-    pub seed: Option<u32>,
+/// What the command line asks of the long sweeps.
+pub struct LongPlan {
+    /// `None` for all sweeps, and all batches of the audit.
+    pub sixth: Option<Sixth>,
+    pub seed: u32,
     pub partition: Partition,
 }
 
-pub fn run(root: &Path, options: Options) -> TaskOutcome {
-    let seed = options.seed.unwrap_or_else(new_seed);
-    let repeat = format!("The audit has the seed {seed}. `--seed {seed}` draws its settings again.");
-    println!("{repeat}");
-    let mut groups = Vec::new();
-    let mut rows = vec![StepResult::measure(PART, "build", |_| {
-        groups = build(root, seed, options).map_err(|error| error.to_string())?;
+pub fn run(root: &Path, plan: &LongPlan) -> TaskOutcome {
+    println!("{}", plan.title());
+    let mut sweeps = Division { chosen: Vec::new(), left_out: Vec::new() };
+    let mut rows = vec![StepResult::measure(PART, "build", |results| {
+        sweeps = build(root, plan).map_err(|error| error.to_string())?;
+        results.long_sweeps_left_out = sweeps.left_out.len();
         Ok(TaskOutcome::Passed)
     })];
-    let turns = Turns::load(process::target(root).join("long-turns.txt"));
-    let mut runner = Runner { root, needs: Needs::of(ProgramSelection::Swept), turns, left_out: Vec::new() };
-    for (index, group) in groups.iter_mut().enumerate() {
-        let mut deadline = None;
-        if group.takes_turns && !options.runs_all {
-            runner.turns.sort(&mut group.sweeps, Sweep::name, seed);
-            deadline = Some(deadline_of_turn(processor_seconds(), sweeps::GROUPS - index));
-        }
-        println!("\n[{PART}] {}", group.name);
-        rows.push(StepResult::measure(PART, group.name, |tests| runner.run(group, deadline, tests)));
+    let mut needs = Needs::of(ProgramSelection::Swept);
+    for group in groups(&sweeps.chosen) {
+        let name = group[0].group.name();
+        println!("\n[{PART}] {name}");
+        rows.push(StepResult::measure(PART, name, |results| run_group(root, group, &mut needs, results)));
     }
-    runner.left_out.sort();
-    println!("\n{}{repeat}", String::from_iter(runner.left_out.iter().map(|it| format!("left out: {it}\n"))));
-    summary::finish(&rows, &runner.needs)
+    summary::finish(&rows, &needs, &plan.note(&sweeps.left_out))
+}
+
+/// Prints the sweeps that [`run`] would run, one on each line.
+pub fn list(root: &Path, plan: &LongPlan) -> io::Result<()> {
+    for sweep in build(root, plan)?.chosen {
+        println!("{}: {}", sweep.group.name(), sweep.name());
+    }
+    Ok(())
 }
 
 /// The seconds since 1970, which no earlier run has had.
 #[expect(clippy::disallowed_types, reason = "the seed is printed, and can be given")]
-fn new_seed() -> u32 {
+pub fn new_seed() -> u32 {
     let now = std::time::SystemTime::UNIX_EPOCH.elapsed().expect("the clock is set");
     now.as_secs() as u32
 }
 
-/// Builds the tests, and returns this machine's share of the sweeps.
-fn build(root: &Path, seed: u32, options: Options) -> io::Result<Vec<SweepGroup>> {
+/// Builds the tests, and lists the sweeps.
+fn build(root: &Path, plan: &LongPlan) -> io::Result<Division<Sweep>> {
     let tests = test_list::all(root)?;
     let commands = shipped::commands(root, &process::program_of_tests(root))?;
-    let groups = sweeps::all(&tests, &commands, seed, options.runs_all).map_err(io::Error::other)?;
-    let share = |group: SweepGroup| SweepGroup { sweeps: options.partition.share(group.sweeps), ..group };
-    Ok(groups.into_iter().map(share).collect())
+    let sweeps = sweeps::all(&tests, &commands, plan.seed, plan.sixth.is_none()).map_err(io::Error::other)?;
+    Ok(plan.choose(sweeps))
 }
 
-/// The processor time at which a group begins no further sweep. The remaining groups get equal shares of what is left.
-fn deadline_of_turn(used: f64, remaining_groups: usize) -> f64 {
-    used + (LAST_TURN_SECONDS - used) / remaining_groups as f64
+fn groups(sweeps: &[Sweep]) -> impl Iterator<Item = &[Sweep]> {
+    sweeps.chunk_by(|one, next| one.group == next.group)
 }
 
-struct Runner<'a> {
-    root: &'a Path,
-    needs: Needs,
-    turns: Turns,
-    left_out: Vec<String>,
+/// Runs the sweeps one after the other, each with all processors.
+fn run_group(
+    root: &Path,
+    sweeps: &[Sweep],
+    needs: &mut Needs,
+    results: &mut TestResults,
+) -> Result<TaskOutcome, String> {
+    for sweep in sweeps {
+        results.add(&sweep.run(root, needs)?);
+    }
+    Ok(results.judge_with_needs())
 }
 
-impl Runner<'_> {
-    /// Runs the sweeps one after the other, each with all processors. The first one always runs.
-    fn run(
-        &mut self,
-        group: &SweepGroup,
-        deadline: Option<f64>,
-        results: &mut TestResults,
-    ) -> Result<TaskOutcome, String> {
-        for sweep in &group.sweeps {
-            if results.binaries > 0 && deadline.is_some_and(|deadline| processor_seconds() > deadline) {
-                self.left_out.push(sweep.name().to_owned());
-                results.left_out += 1;
-                continue;
-            }
-            let result = sweep.run(self.root, &mut self.needs)?;
-            if group.takes_turns && result.passed > 0 {
-                self.turns.record(sweep.name()).map_err(|error| error.to_string())?;
-            }
-            results.add(&result);
-        }
-        // With `--partition`, a machine may have no share of a small group.
-        Ok(if group.sweeps.is_empty() { TaskOutcome::Passed } else { results.judge_with_needs() })
+impl LongPlan {
+    /// Keeps this machine's share of the audit and the sixth.
+    fn choose(&self, sweeps: Vec<Sweep>) -> Division<Sweep> {
+        let division = Division::of(sweeps, self.sixth.as_ref(), |sweep| sweep.group != Group::Audit);
+        Division { chosen: self.partition.share(division.chosen), left_out: division.left_out }
+    }
+
+    fn title(&self) -> String {
+        let others = self.sixth.as_ref().map_or("all".to_owned(), Sixth::to_string);
+        format!("This run has the audit with the seed {}, and {others} of the other sweeps.", self.seed)
+    }
+
+    /// The lines of the summary that say what was left out, and how to run it.
+    fn note(&self, left_out: &[Sweep]) -> String {
+        let title = self.title();
+        let seed = self.seed;
+        let Some(sixth) = &self.sixth else {
+            return format!("{title}\n`--seed {seed}` draws the same settings again.\n");
+        };
+        let counts = groups(left_out).map(|group| format!("{} of `{}`", group.len(), group[0].group.name()));
+        let counts = Vec::from_iter(counts).join(", ");
+        let number = sixth.number();
+        format!(
+            "{title}\n\
+             Left out: {counts}.\n\
+             `cargo xtask test --long --all` runs everything, and \
+             `cargo xtask test --long --sixth {number} --seed {seed}` repeats this run.\n"
+        )
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use super::sweeps::SweepAction;
     use super::*;
+    use crate::gate::sixth::COUNT;
+
+    fn sweeps() -> Vec<Sweep> {
+        let mut sweeps = Vec::new();
+        for (group, count) in [(Group::Audit, 3), (Group::Compare, 13), (Group::Suites, 4), (Group::Other, 9)]
+        {
+            for number in 0..count {
+                sweeps.push(Sweep { group, action: SweepAction::Command(format!("{group:?} {number}")) });
+            }
+        }
+        sweeps
+    }
+
+    fn plan(sixth: Option<u8>) -> LongPlan {
+        LongPlan { sixth: sixth.map(Sixth::named), seed: 77, partition: Partition::new(1, 1) }
+    }
+
+    fn runs(sweep: &Sweep, chosen: &[Sweep]) -> usize {
+        chosen.iter().filter(|it| it.name() == sweep.name()).count()
+    }
 
     #[test]
-    fn the_groups_share_the_time_that_is_left() {
-        assert_eq!(deadline_of_turn(70.0 * 60.0, 3), 80.0 * 60.0);
-        assert_eq!(deadline_of_turn(84.0 * 60.0, 2), 92.0 * 60.0);
-        assert_eq!(deadline_of_turn(95.0 * 60.0, 1), LAST_TURN_SECONDS);
-        assert!(deadline_of_turn(130.0 * 60.0, 3) < 130.0 * 60.0);
+    fn the_six_sixths_together_are_all_sweeps_and_each_has_the_audit() {
+        let chosen =
+            Vec::from_iter((1..=COUNT).flat_map(|number| plan(Some(number)).choose(sweeps()).chosen));
+        for sweep in sweeps() {
+            let expected = if sweep.group == Group::Audit { 6 } else { 1 };
+            assert_eq!(runs(&sweep, &chosen), expected, "{}", sweep.name());
+        }
+    }
+
+    #[test]
+    fn eight_machines_together_run_each_sweep_once() {
+        let mut chosen = Vec::new();
+        for machine in 1..=8 {
+            let plan = LongPlan { partition: Partition::new(machine, 8), ..plan(None) };
+            chosen.extend(plan.choose(sweeps()).chosen);
+        }
+        assert!(sweeps().iter().all(|sweep| runs(sweep, &chosen) == 1));
+    }
+
+    #[test]
+    fn the_note_says_what_was_left_out_and_how_to_run_it() {
+        let plan = plan(Some(2));
+        let expected = "This run has the audit with the seed 77, and sixth 2 of the other sweeps.
+Left out: 11 of `compare`, 3 of `suites`, 7 of `other sweeps`.
+`cargo xtask test --long --all` runs everything, and `cargo xtask test --long --sixth 2 --seed 77` repeats this run.
+";
+        assert_eq!(plan.note(&plan.choose(sweeps()).left_out), expected);
     }
 }
