@@ -1,7 +1,7 @@
-//! The baseline for limits on time: random runs without a search, which show how fast the machine is right now.
+//! The baseline for the aims of times: random runs without a search, which show how fast the machine is right now.
 //!
-//! A limit is a multiple of the baseline, about 1.5 times the measured one. The cost of the random runs themselves
-//! has its limit in the benchmark `instructions`.
+//! An aim is a multiple of the baseline, about 1.5 times the measured one. The cost of the random runs themselves
+//! has a limit in the benchmark `instructions`.
 
 use std::io;
 use std::path::Path;
@@ -11,11 +11,11 @@ use crate::cost::MeasuredCommand;
 /// One thread, so that the number of cores does not matter.
 const ARGUMENTS: &str = "run four-locks --seeds 50 --ask --jobs 1";
 
-/// Measures the baseline's processor time. `program` has to be a release build, or else the limits do not fit.
+/// Measures the baseline's processor time. `program` has to be a release build, or else the aims do not fit.
 pub fn seconds(program: &Path) -> io::Result<f64> {
     let cost = measure(program, tempfile::tempdir()?.path(), ARGUMENTS)?;
     println!("{:<58}{}", "baseline", cost.figures());
-    assert!(cost.processor_seconds > 0.0, "no limit can be checked against a baseline of zero");
+    assert!(cost.processor_seconds > 0.0, "a baseline of zero has no multiples");
     Ok(cost.processor_seconds)
 }
 

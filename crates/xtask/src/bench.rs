@@ -4,13 +4,14 @@
 //! vary between runs, so they are compared with limits. They are measured on the catalogue's example
 //! `benchmark`, which describes the benchmarks and their names.
 
+use crate::callgrind::{self, number_after};
 use crate::outcome::TaskOutcome;
 use crate::process::{self, BuildRuntime};
 use crate::tools::Tools;
 use clap::ValueEnum;
+use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
-use std::{fs, io};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Measurement {
@@ -32,7 +33,7 @@ pub enum Measurement {
     Searches,
     /// Time and memory of `verify` on a Python library and one Redis, beside random runs alone
     Library,
-    /// `compare`, its guard, `run`, `verify`, `replay` and `report`, beside an earlier release, which it builds
+    /// `compare`, its guard, `run`, `verify`, `replay` and `report`, beside the last release, which it builds
     Compare,
     /// The start of a service under the tracer, beside a native start
     Start,
@@ -80,7 +81,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
         Measurement::Compare => (part, TaskOutcome::of_misses(crate::bench_compare::misses(root))),
         Measurement::Verify => (part, TaskOutcome::of_misses(crate::bench_verify::misses(root))),
         Measurement::Page => (part, crate::bench_page::run(root)),
-        Measurement::Peers => (part, TaskOutcome::of_misses(crate::bench_peers::misses(root))),
+        Measurement::Peers => (part, crate::bench_peers::run(root)),
         Measurement::Start => (part, crate::bench_start::run(root)),
         Measurement::Try => (part, crate::bench_try::run(root)),
     };
@@ -95,7 +96,7 @@ pub fn run(root: &Path, only: Option<Measurement>) -> TaskOutcome {
 }
 
 fn times(root: &Path) -> TaskOutcome {
-    let command = process::cargo(root, BuildRuntime::Madsim, &["bench", "-p", PACKAGE, "--bench", "engine"]);
+    let command = cargo_with_dist(root, &["bench", "--bench", "engine"]);
     let mut measured = 0;
     match process::stream(command, |line| measured += u32::from(is_measurement(line))) {
         Ok(status) if !status.success() => TaskOutcome::failed(),
@@ -123,7 +124,7 @@ fn is_measurement(line: &str) -> bool {
 }
 
 fn instructions(root: &Path) -> TaskOutcome {
-    if let Some(problem) = Tools::find_or_install(["valgrind"].iter()).problem(&["valgrind"]) {
+    if let Some(problem) = callgrind::problem() {
         return TaskOutcome::NotRun(problem);
     }
     match count_all(root) {
@@ -184,44 +185,31 @@ impl InstructionCount {
     }
 }
 
+/// A cargo command for the catalogue, with full optimisation. It keeps the symbols, because callgrind needs them.
+fn cargo_with_dist(root: &Path, args: &[&str]) -> Command {
+    let mut command = process::cargo(root, BuildRuntime::Madsim, args);
+    command.args(["-p", PACKAGE, "--profile", "dist", "--config", "profile.dist.strip=false"]);
+    command
+}
+
 /// Builds the program that runs single benchmarks, and returns its path.
 fn build(root: &Path) -> io::Result<PathBuf> {
-    let args = ["build", "--profile", "bench", "-p", PACKAGE, "--example", EXAMPLE];
-    process::run(process::cargo(root, BuildRuntime::Madsim, &args))?;
-    Ok(process::target(root).join("release/examples").join(EXAMPLE))
+    process::run(cargo_with_dist(root, &["build", "--example", EXAMPLE]))?;
+    Ok(process::target(root).join("dist/examples").join(EXAMPLE))
 }
 
 fn count_all(root: &Path) -> io::Result<Vec<InstructionCount>> {
     let program = build(root)?;
-    let profiles = process::target(root).join("callgrind");
-    fs::create_dir_all(&profiles)?;
     let names = process::output_of(&mut Command::new(&program))?;
-    names.lines().map(|name| count_instructions(&program, &profiles, name)).collect()
+    names.lines().map(|name| count_instructions(root, &program, name)).collect()
 }
 
-/// Runs one benchmark under callgrind and counts its instructions. The profile is kept for inspection.
-fn count_instructions(program: &Path, profiles: &Path, name: &str) -> io::Result<InstructionCount> {
-    let profile = profiles.join(name.replace('/', "-")).with_extension("out");
-    println!("callgrind {name}");
-    let run = Command::new("valgrind")
-        .args(["--tool=callgrind", "--toggle-collect=measured"])
-        .arg(format!("--callgrind-out-file={}", profile.display()))
-        .arg(program)
-        .arg(name)
-        .output()?;
-    let (stdout, stderr) = (String::from_utf8_lossy(&run.stdout), String::from_utf8_lossy(&run.stderr));
-    match (number_after("Collected : ", &stderr), number_after("count ", &stdout)) {
-        (Some(instructions), Some(count)) if run.status.success() => {
-            Ok(InstructionCount { name: name.to_owned(), instructions, count })
-        }
-        _ => Err(io::Error::other(format!("{name} gave no count:\n{stdout}{stderr}"))),
+fn count_instructions(root: &Path, program: &Path, name: &str) -> io::Result<InstructionCount> {
+    let run = callgrind::count(root, name, Command::new(program).arg(name), Some("measured"))?;
+    match number_after("count ", &run.output) {
+        Some(count) => Ok(InstructionCount { name: name.to_owned(), instructions: run.instructions, count }),
+        None => Err(io::Error::other(format!("{name} gave no count:\n{}", run.output))),
     }
-}
-
-/// Parses the number that follows `label` in a program's output; `None` if it is missing or zero.
-fn number_after(label: &str, output: &str) -> Option<u64> {
-    let (_, rest) = output.split_once(label)?;
-    rest.split_whitespace().next()?.parse().ok().filter(|number| *number > 0)
 }
 
 fn table(results: &[InstructionCount]) -> String {
@@ -268,14 +256,6 @@ mod tests {
         assert!(is_measurement("heap/5                  time:   [1.01 ms 1.02 ms 1.03 ms]"));
         assert!(!is_measurement("test result: ok. 0 passed; finished in 0.00s"));
         assert!(!is_measurement("Benchmarking heap/5: Collecting 100 samples in estimated time: 5 s"));
-    }
-
-    #[test]
-    fn counts_are_read() {
-        let callgrind = "==7== Events    : Ir\n==7== Collected : 14890123\n==7==\n";
-        assert_eq!(number_after("Collected : ", callgrind), Some(14_890_123));
-        assert_eq!(number_after("Collected : ", "==7== refused"), None);
-        assert_eq!(number_after("count ", "count 0\n"), None);
     }
 
     #[test]

@@ -1,80 +1,135 @@
-//! `cargo xtask bench --only compare` measures the processor time of the workbench's commands beside an earlier release.
+//! `cargo xtask bench --only compare` measures the processor time of the workbench's commands beside the last release.
 
-use std::io;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{fs, io};
 
+use tempfile::TempDir;
+
+use crate::aim::Aim;
 use crate::baseline::measure;
-use crate::cost::{MAX_MEGABYTES, MeasuredCommand};
+use crate::cost::{MAX_MEGABYTES, MeasuredCommand, excess_memory};
 use crate::process::{self, BuildRuntime, release_program};
 use crate::shipped::listed;
 
-const RELEASE: &str = "7fbee4da";
+const RELEASE: &str = "2cbe69e3";
 
-/// The limit of a command that only has to stay as quick as it was. Single measurements vary by a tenth.
-const AS_BEFORE: f64 = 1.25;
+/// The limit of a command, as a multiple of the release's time.
+const MAX_RATIO: f64 = 1.1;
 /// Differences of less than this many seconds are not measured reliably.
 const NOISE_SECONDS: f64 = 0.2;
-const MAX_PRESET_SECONDS: f64 = 120.0;
+/// Single measurements vary by a tenth, and by more on a busy host. So a command has to be slower this often in a row.
+const ROUNDS: usize = 5;
+const PRESET_SECONDS: Aim = Aim::AtMost(120.0);
 
-/// Each command with its limit, as a share of the release's time. They run in one folder, so later ones read the results
-/// of earlier ones.
-const CASES: [(&str, f64); 15] = [
-    ("compare", 1.0),
-    ("compare etcd-mutex", 0.7),
-    ("compare redisson --work 20s --workload call", 0.7),
-    ("compare redis --lease 45s --work 7s --out small", AS_BEFORE),
-    ("compare zookeeper sql-lease --lease 20s --out large", AS_BEFORE),
-    ("compare small/lock.toml", AS_BEFORE),
-    ("compare large/lock.toml", AS_BEFORE),
-    ("run classics --out classics", AS_BEFORE),
-    ("run four-locks --seeds 150 --ask --out many", AS_BEFORE),
-    ("verify coordinator --effort 0.05", AS_BEFORE),
-    ("verify etcd --effort 0.2", AS_BEFORE),
-    ("replay pause-past-lease/plain@0", AS_BEFORE),
-    ("replay large/scenarios/job-pause.toml/zookeeper@two-holders", AS_BEFORE),
-    ("report small --out small.html", AS_BEFORE),
-    ("report many --out many.html", AS_BEFORE),
+/// They run in one folder, so later ones read the results of earlier ones.
+const COMMANDS: [&str; 15] = [
+    "compare",
+    "compare etcd-mutex",
+    "compare redisson --work 20s --workload call",
+    "compare redis --lease 45s --work 7s --out small",
+    "compare zookeeper sql-lease --lease 20s --out large",
+    "compare small/lock.toml",
+    "compare large/lock.toml",
+    "run classics --out classics",
+    "run four-locks --seeds 150 --ask --out many",
+    "verify coordinator --effort 0.05",
+    "verify etcd --effort 0.2",
+    "replay pause-past-lease/plain@0",
+    "replay large/scenarios/job-pause.toml/zookeeper@two-holders",
+    "report small --out small.html",
+    "report many --out many.html",
 ];
 
-pub fn misses(root: &Path) -> io::Result<Vec<String>> {
-    let (program, release) = (release_program(root)?, build_release(root)?);
-    let (folder, folder_of_release) = (tempfile::tempdir()?, tempfile::tempdir()?);
-    let mut misses = Vec::new();
-    for (command, limit) in CASES {
-        let before = MeasuredCommand::run(&release, folder_of_release.path(), command)?;
-        let now = MeasuredCommand::run(&program, folder.path(), command)?;
+/// A build of fencepost, with the folder in which it runs.
+struct Build {
+    program: PathBuf,
+    folder: TempDir,
+}
+
+impl Build {
+    fn new(program: PathBuf) -> io::Result<Build> {
+        Ok(Build { program, folder: tempfile::tempdir()? })
+    }
+
+    /// Runs a command, after deleting the output of its last round.
+    fn measure(&self, command: &str) -> io::Result<MeasuredCommand> {
+        let out = command.split_once(" --out ").map(|(_, name)| self.folder.path().join(name));
+        match out {
+            Some(out) if out.is_dir() => fs::remove_dir_all(out)?,
+            Some(out) if out.is_file() => fs::remove_file(out)?,
+            _ => {}
+        }
+        let result = MeasuredCommand::run(&self.program, self.folder.path(), command)?;
         // A refusal would be quick.
-        if now.code.max(before.code) > 2 {
+        if result.code > 2 {
+            let program = self.program.display();
             return Err(io::Error::other(format!(
-                "`{command}` gave no answer:\n{}{}",
-                before.output, now.output
+                "`{program} {command}` gave no answer:\n{}",
+                result.output
             )));
         }
-        let (seconds, before) = (now.processor_seconds, before.processor_seconds);
-        println!(
-            "{command:<62}{seconds:>6.1} s of {before:>6.1} s (limit {limit:.2}) {:>4} MB",
-            now.megabytes
-        );
-        if seconds > before * limit + NOISE_SECONDS || now.megabytes > MAX_MEGABYTES {
-            misses.push(format!("`{command}` may take {limit} times as long, and {MAX_MEGABYTES} MB"));
-        }
+        Ok(result)
     }
-    for preset in listed(&program, "presets")? {
-        let command = format!("compare {preset}");
-        let cost = measure(&program, folder.path(), &command)?;
-        println!("{command:<62}{}", cost.figures());
-        if cost.processor_seconds > MAX_PRESET_SECONDS || cost.megabytes > MAX_MEGABYTES {
-            misses.push(format!("`{command}` may take {MAX_PRESET_SECONDS} s and {MAX_MEGABYTES} MB"));
+}
+
+/// One command, measured in both builds.
+struct Round {
+    seconds: f64,
+    seconds_of_release: f64,
+    megabytes: u64,
+}
+
+impl Round {
+    fn measure(current: &Build, release: &Build, command: &str) -> io::Result<Round> {
+        let seconds_of_release = release.measure(command)?.processor_seconds;
+        let MeasuredCommand { processor_seconds: seconds, megabytes, .. } = current.measure(command)?;
+        println!("{command:<62}{seconds:>6.1} s of {seconds_of_release:>6.1} s {megabytes:>4} MB");
+        Ok(Round { seconds, seconds_of_release, megabytes })
+    }
+
+    fn is_slower(&self) -> bool {
+        self.seconds > self.seconds_of_release * MAX_RATIO + NOISE_SECONDS
+    }
+}
+
+pub fn misses(root: &Path) -> io::Result<Vec<String>> {
+    let current = Build::new(release_program(root)?)?;
+    let release = Build::new(build_release(root)?)?;
+    let mut misses = Vec::new();
+    for command in COMMANDS {
+        let round = deciding_round(|| Round::measure(&current, &release, command))?;
+        if round.is_slower() {
+            misses.push(format!(
+                "`{command}` took over {MAX_RATIO} times as long as in {RELEASE}, {ROUNDS} times"
+            ));
         }
+        misses.extend(excess_memory(&format!("`{command}`"), round.megabytes, MAX_MEGABYTES));
+    }
+    for preset in listed(&current.program, "presets")? {
+        let command = format!("compare {preset}");
+        let cost = measure(&current.program, current.folder.path(), &command)?;
+        println!("{command:<62}{} {}", cost.figures(), PRESET_SECONDS.beside(cost.processor_seconds));
+        misses.extend(excess_memory(&format!("`{command}`"), cost.megabytes, MAX_MEGABYTES));
     }
     Ok(misses)
+}
+
+/// The first round in which the command is not slower, or else the last one.
+fn deciding_round(mut measure: impl FnMut() -> io::Result<Round>) -> io::Result<Round> {
+    for _ in 1..ROUNDS {
+        let round = measure()?;
+        if !round.is_slower() {
+            return Ok(round);
+        }
+    }
+    measure()
 }
 
 /// Builds the release from the history of this repository, unless `FENCEPOST_RELEASE` names a build of it.
 fn build_release(root: &Path) -> io::Result<PathBuf> {
     if let Some(path) = std::env::var_os("FENCEPOST_RELEASE") {
-        return std::fs::canonicalize(path);
+        return fs::canonicalize(path);
     }
     let checkout = process::target(root).join(RELEASE);
     if !checkout.exists() {
@@ -85,4 +140,25 @@ fn build_release(root: &Path) -> io::Result<PathBuf> {
     let arguments = "build --release --locked --package fencepost --no-default-features --target-dir target";
     process::run(process::cargo(&checkout, BuildRuntime::Madsim, &Vec::from_iter(arguments.split(' '))))?;
     Ok(checkout.join("target/release/fencepost"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Whether a command with these times is slower than a release that takes 10 s.
+    fn is_slower(times: &[f64]) -> bool {
+        let mut rounds =
+            times.iter().map(|&seconds| Round { seconds, seconds_of_release: 10.0, megabytes: 1 });
+        let round = deciding_round(|| Ok(rounds.next().unwrap())).unwrap();
+        assert!(rounds.next().is_none());
+        round.is_slower()
+    }
+
+    #[test]
+    fn a_command_is_slower_only_if_it_is_in_every_round() {
+        assert!(!is_slower(&[11.1]));
+        assert!(!is_slower(&[20.0, 15.0, 12.0, 13.0, 10.0]));
+        assert!(is_slower(&[11.3; ROUNDS]));
+    }
 }

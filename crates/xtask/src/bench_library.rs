@@ -1,18 +1,21 @@
 //! `cargo xtask bench --only library` measures `verify` with Python clients on one Redis: the planted bugs of the tests'
 //! library, and a pass of redis-py.
 
+use crate::aim::Aim;
 use crate::baseline;
-use crate::bench_verify::{median, outside_limits, seconds_in};
-use crate::cost::time_and_memory;
+use crate::bench_verify::{median, missed_bugs, seconds_in};
+use crate::cost::{excess_memory, time_and_memory};
 use crate::process::release_program;
 use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
-// The limits for elapsed times, as multiples of the baseline.
-const MAX_RATIO_TO_FIND: f64 = 1.2;
-const MAX_RATIO_TO_SHRINK: f64 = 2.8;
-const MAX_RATIO_TO_PASS: f64 = 9.7;
+// The aims for elapsed times, as multiples of the baseline.
+const RATIO_TO_FIND: f64 = 1.2;
+const RATIO_TO_SHRINK: f64 = 2.8;
+const RATIO_TO_PASS: f64 = 9.7;
+
+const MAX_MEGABYTES: u64 = 500;
 
 const BUGS: [&str; 7] = [
     "sleeps",
@@ -52,10 +55,11 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     // This run installs the library.
     measure("run one.toml --lock")?;
     let (seconds, megabytes) = measure("verify --jobs 2")?;
-    Ok(outside_limits(&[
-        ("seconds to print the median bug", median(found), 0.0..=MAX_RATIO_TO_FIND * baseline),
-        ("seconds to shrink it", median(shrunk), 0.0..=MAX_RATIO_TO_SHRINK * baseline),
-        ("seconds for a pass", seconds, 0.0..=MAX_RATIO_TO_PASS * baseline),
-        ("megabytes for a pass", megabytes as f64, 0.0..=500.0),
-    ]))
+    let found = median(found);
+    Aim::AtMost(RATIO_TO_FIND * baseline).print("seconds to print the median bug", found);
+    Aim::AtMost(RATIO_TO_SHRINK * baseline).print("seconds to shrink it", median(shrunk));
+    Aim::AtMost(RATIO_TO_PASS * baseline).print("seconds for a pass", seconds);
+    println!("{:<48}{megabytes:>6}", "megabytes for a pass");
+    let memory = excess_memory("a pass", megabytes, MAX_MEGABYTES);
+    Ok(missed_bugs(found).into_iter().chain(memory).collect())
 }

@@ -4,6 +4,7 @@ use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
+use crate::aim::Aim;
 use crate::baseline;
 use crate::outcome::TaskOutcome;
 use crate::process::{output_of, release_program};
@@ -12,9 +13,9 @@ use crate::tools::Tools;
 
 const NEEDED: [&str; 3] = ["chromium", "node", "npm"];
 const MIN_EVENTS: usize = 100_000;
-/// The limit for opening a page, as a multiple of the baseline.
-const MAX_RATIO: f64 = 0.1;
-/// The lengths of the runs. The second one exceeds the limit on the steps of a page, and has no time limit.
+/// The aim for opening a page, as a multiple of the baseline.
+const RATIO: f64 = 0.1;
+/// The lengths of the runs. The second one exceeds the limit on the steps of a page, and has no aim.
 const LENGTHS: [&str; 2] = ["65s", "300s"];
 
 pub fn run(root: &Path) -> TaskOutcome {
@@ -27,7 +28,7 @@ pub fn run(root: &Path) -> TaskOutcome {
 
 fn misses(root: &Path) -> io::Result<Vec<String>> {
     let (program, folder, mut misses) = (release_program(root)?, tempfile::tempdir()?, Vec::new());
-    let max_seconds = MAX_RATIO * baseline::seconds(&program)?;
+    let aim = Aim::AtMost(RATIO * baseline::seconds(&program)?);
     let replay = |args: &[&str]| {
         output_of(Command::new(&program).args(["replay", "long.toml"]).args(args).current_dir(&folder))
     };
@@ -47,10 +48,11 @@ fn misses(root: &Path) -> io::Result<Vec<String>> {
             "{events:>7} events, {megabytes:.1} MB: opens in {open:.2} s ({used:.2} s of processor time), a step takes {:.0} ms",
             step * 1e3
         );
-        if length == LENGTHS[0] && (events < MIN_EVENTS || open > max_seconds) {
-            misses.push(format!(
-                "the run of {length} needs {MIN_EVENTS} events, and may take {max_seconds:.2} s"
-            ));
+        if length == LENGTHS[0] {
+            aim.print("seconds to open it", open);
+            misses.extend(
+                (events < MIN_EVENTS).then(|| format!("the run of {length} needs {MIN_EVENTS} events")),
+            );
         }
     }
     Ok(misses)

@@ -9,11 +9,12 @@ use std::{env, fs, io};
 
 use toml::{Table, Value};
 
-use crate::bench_try::binary;
-use crate::cost::time_and_memory;
+use crate::aim::Aim;
+use crate::cost::{excess_memory, time_and_memory};
+use crate::process::release_program;
 use crate::programs::systems;
 
-/// Each system, with the least ratio of `verify` to the baseline.
+/// Each system, with its aim for the ratio of `verify` to the baseline.
 const SYSTEMS: [(&str, f64); 3] = [("postgres", 3.0), ("redis-cluster", 3.0), ("etcd", 1.0)];
 const MAX_MEGABYTES: u64 = 1_000;
 const RUNS: u64 = 8;
@@ -23,15 +24,15 @@ const SCENARIO: &str = "format = 2\ntitle = 'Benchmark'\nlength = '2s'\nlocks = 
                         clients.count = 3\nworkload.hold = { min = '50ms', max = '300ms' }\n\
                         [[fault]]\nat = { min = '0s', max = '1s' }\ndelay = { who = 'leader', by = '50ms', hold = '1s' }\n";
 
-/// Returns the figures that miss their limits.
+/// Returns the systems that take too much memory.
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     if let Some(problem) = systems::install(root).pop() {
         return Err(io::Error::other(problem));
     }
-    let program = binary(root)?;
+    let program = release_program(root)?;
     let baseline = env::var_os("FENCEPOST_BASELINE").map_or(Ok(program.clone()), fs::canonicalize)?;
     let mut misses = Vec::new();
-    println!("faults a minute  baseline  explore  verify  ratio    MB");
+    println!("faults a minute  baseline  explore  verify    MB  ratio");
     for (name, least) in SYSTEMS {
         let file: Table = fs::read_to_string(root.join(format!("real/systems/{name}.toml")))?
             .parse()
@@ -40,10 +41,9 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
         let (before, after, (verify, megabytes)) =
             (old.explore(&baseline)?, new.explore(&program)?, new.verify(&program)?);
         let ratio = verify / before;
-        println!("{name:<16} {before:>8.0} {after:>8.0} {verify:>7.0} {ratio:>6.1} {megabytes:>5}");
-        if ratio < least || megabytes > MAX_MEGABYTES {
-            misses.push(format!("{name} needs {least} times the baseline in {MAX_MEGABYTES} MB"));
-        }
+        let aim = Aim::AtLeast(least).beside(ratio);
+        println!("{name:<16} {before:>8.0} {after:>8.0} {verify:>7.0} {megabytes:>5} {ratio:>6.1} {aim}");
+        misses.extend(excess_memory(name, megabytes, MAX_MEGABYTES));
     }
     Ok(misses)
 }

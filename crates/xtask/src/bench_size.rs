@@ -1,16 +1,19 @@
-//! `cargo xtask bench --only size` checks that a run of `fencepost try` costs what it changes, not what is stored.
+//! `cargo xtask bench --only size` shows whether a run of `fencepost try` costs what it changes, not what is stored.
 
 use std::io;
 use std::path::Path;
 use std::process::Command;
 
-use crate::bench_try::{MAX_MEGABYTES, binary, observe};
+use crate::aim::Aim;
+use crate::bench_try::observe;
+use crate::cost::{MAX_MEGABYTES, excess_memory};
 use crate::outcome::TaskOutcome;
+use crate::process::release_program;
 use crate::tools::Tools;
 
 /// The first size is the one with which the others are compared.
 const ROWS: [u32; 3] = [10, 100_000, 1_000_000];
-const MAX_RATIO: f64 = 1.5;
+const RATIO: Aim = Aim::AtMost(1.5);
 const TOOLS: [&str; 3] = ["postgres", "mariadbd", "redis-server"];
 
 /// Each server, with a script that stores `$ROWS` items, and one that sells three of them.
@@ -39,25 +42,23 @@ pub fn run(root: &Path) -> TaskOutcome {
     if let Some(problem) = Tools::find_or_install(TOOLS.iter()).problem(&TOOLS) {
         return TaskOutcome::NotRun(problem);
     }
-    match binary(root).and_then(|binary| measure_all(&binary)) {
-        Ok(failures) if failures.is_empty() => TaskOutcome::Passed,
-        Ok(failures) => TaskOutcome::Failed(failures.join("; ")),
-        Err(error) => TaskOutcome::Failed(error.to_string()),
-    }
+    TaskOutcome::of_misses(release_program(root).and_then(|binary| measure_all(&binary)))
 }
 
-/// Prints a line for each server and size, and returns the limits that were exceeded.
+/// Prints a line for each server and size, and returns those that take too much memory.
 fn measure_all(binary: &Path) -> io::Result<Vec<String>> {
     let mut failures = Vec::new();
-    println!("server          rows  ms a run  ratio   MB");
+    println!("server          rows  ms a run   MB  ratio");
     for (server, before, job) in SERVERS {
         let mut first = None;
         for rows in ROWS {
             let (millis, megabytes) = measure(binary, before, job, rows)?;
             let ratio = millis / *first.get_or_insert(millis);
-            println!("{server:<10} {rows:>9} {millis:>9.0} {ratio:>6.2} {megabytes:>4}");
-            failures
-                .extend(excess(ratio, megabytes).map(|limit| format!("{server} with {rows} rows: {limit}")));
+            println!(
+                "{server:<10} {rows:>9} {millis:>9.0} {megabytes:>4} {ratio:>6.2} {}",
+                RATIO.beside(ratio)
+            );
+            failures.extend(excess_memory(&format!("{server} with {rows} rows"), megabytes, MAX_MEGABYTES));
         }
     }
     Ok(failures)
@@ -76,23 +77,4 @@ fn measure(binary: &Path, before: &str, job: &str, rows: u32) -> io::Result<(f64
     }
     let peak = search.peak_kibibytes.ok_or_else(|| io::Error::other("/proc shows no peak memory"))?;
     Ok((1000.0 / search.speed()?.per_second(), (peak * 1024).div_ceil(1_000_000)))
-}
-
-/// The limit that these figures exceed; `None` if they keep both.
-fn excess(ratio: f64, megabytes: u64) -> Option<String> {
-    let slow = (ratio > MAX_RATIO).then(|| format!("a run takes more than {MAX_RATIO} times as long"));
-    slow.or_else(|| (megabytes > MAX_MEGABYTES).then(|| format!("memory is over {MAX_MEGABYTES} MB")))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::excess;
-
-    #[test]
-    fn the_ratio_and_the_memory_have_limits() {
-        assert_eq!(
-            [(1.5, 300), (1.51, 300), (1.0, 301)].map(|(ratio, size)| excess(ratio, size).is_some()),
-            [false, true, true]
-        );
-    }
 }

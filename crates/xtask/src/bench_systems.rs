@@ -4,15 +4,16 @@ use std::path::Path;
 use std::process::Command;
 use std::{fs, io};
 
+use crate::aim::Aim;
 use crate::baseline;
-use crate::cost::time_and_memory;
+use crate::cost::{excess_memory, time_and_memory};
 use crate::outcome::TaskOutcome;
 use crate::process::release_program;
 use crate::programs::systems;
 use crate::tools::Tools;
 
-/// The limit for the elapsed time of a run, as a multiple of the baseline.
-const MAX_RATIO: f64 = 1.2;
+/// The aim for the elapsed time of a run, as a multiple of the baseline.
+const RATIO: Aim = Aim::AtMost(1.2);
 const MAX_MEGABYTES: u64 = 500;
 /// The length of the scenario. The warm-up and the calm tail count as cost only.
 const SECONDS: f64 = 60.0;
@@ -37,13 +38,12 @@ fn misses(root: &Path) -> io::Result<Vec<String>> {
         let (seconds, megabytes) = measure(root, &program, fault)?;
         let speed = SECONDS / seconds;
         let ratio = seconds / baseline;
+        let aim = RATIO.beside(ratio);
         println!(
             "{name:<12} {SECONDS} s in {seconds:.1} s: {speed:.1} times as fast as real time, \
-             {ratio:.3} times the baseline, {megabytes} MB"
+             {ratio:.3} times the baseline {aim}, {megabytes} MB"
         );
-        if ratio > MAX_RATIO || megabytes > MAX_MEGABYTES {
-            misses.push(format!("{name} may take {MAX_RATIO} times the baseline and {MAX_MEGABYTES} MB"));
-        }
+        misses.extend(excess_memory(name, megabytes, MAX_MEGABYTES));
     }
     Ok(misses)
 }

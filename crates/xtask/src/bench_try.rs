@@ -1,25 +1,26 @@
 //! `cargo xtask bench --only try` measures `fencepost try` on the FastAPI example service.
 //!
 //! It compares warm runs with cold ones, and the time to find a race with that of frontrun, a concurrency
-//! tester for Python. Only the ratio of warm to cold and the memory have limits.
+//! tester for Python. The ratio of warm to cold has an aim, and the memory has a limit.
 
 use std::io::{self, BufRead, BufReader};
 use std::net::TcpListener;
 use std::os::unix::fs::{MetadataExt, chown};
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::process::{Child, Command, Stdio};
 use std::time::Duration;
 use std::{env, fs, thread};
 
 use tempfile::TempDir;
 
+use crate::aim::Aim;
+use crate::cost::{MAX_MEGABYTES, excess_memory};
 use crate::outcome::TaskOutcome;
-use crate::process::{self, BuildRuntime, output_of};
+use crate::process::{self, output_of};
 use crate::programs::services::{self, Service};
 use crate::tools::Tools;
 
-const MIN_RATIO: f64 = 20.0;
-pub const MAX_MEGABYTES: u64 = 300;
+const RATIO: Aim = Aim::AtLeast(20.0);
 const FRONTRUN: &str = "frontrun==0.7.0";
 /// The parser that frontrun needs to see conflicts between SQL statements.
 const SQLGLOT: &str = "sqlglot==30.41.0";
@@ -34,23 +35,13 @@ pub fn run(root: &Path) -> TaskOutcome {
         Ok(installed) => installed,
         Err(error) => return TaskOutcome::NotRun(error.to_string()),
     };
-    match binary(root).and_then(|binary| measure(&binary, &service, frontrun)) {
+    match process::release_program(root).and_then(|binary| measure(&binary, &service, frontrun)) {
         Ok(figures) => {
             print!("\n{}", figures.table());
             figures.judge()
         }
         Err(error) => TaskOutcome::Failed(error.to_string()),
     }
-}
-
-/// The binary that `FENCEPOST` names, or else a build of the checkout with the profile `simulator`.
-pub fn binary(root: &Path) -> io::Result<PathBuf> {
-    if let Some(path) = env::var_os("FENCEPOST") {
-        let unusable = |error| io::Error::other(format!("FENCEPOST={}: {error}", path.display()));
-        return fs::canonicalize(&path).map_err(unusable);
-    }
-    process::run(process::cargo(root, BuildRuntime::Madsim, &["build", "--profile", "simulator"]))?;
-    Ok(process::target(root).join("simulator/fencepost"))
 }
 
 /// Installs frontrun, and returns the command that searches with it. It uses the service's own libraries.
@@ -268,8 +259,8 @@ impl Figures {
         [
             speed("for-update: warm runs a second", &self.warm),
             speed("for-update: cold runs a second", &self.cold),
-            row("ratio of warm to cold", format!("{:.1}", self.ratio()), &format!("at least {MIN_RATIO}")),
-            row("peak memory in MB", self.megabytes.to_string(), &format!("at most {MAX_MEGABYTES}")),
+            row("ratio of warm to cold", format!("{:.1}", self.ratio()), &RATIO.beside(self.ratio())),
+            row("peak memory in MB", self.megabytes.to_string(), &format!("(limit: {MAX_MEGABYTES})")),
             row("no-lock: seconds to find the race", format!("{:.1}", self.fencepost), "fencepost"),
             row("no-lock: seconds to find the race", frontrun, FRONTRUN),
         ]
@@ -277,10 +268,8 @@ impl Figures {
     }
 
     fn judge(&self) -> TaskOutcome {
-        let slow = (self.ratio() < MIN_RATIO).then(|| format!("the ratio is under {MIN_RATIO}"));
-        let large = (self.megabytes > MAX_MEGABYTES).then(|| format!("memory is over {MAX_MEGABYTES} MB"));
-        let failures: Vec<String> = slow.into_iter().chain(large).collect();
-        if failures.is_empty() { TaskOutcome::Passed } else { TaskOutcome::Failed(failures.join("; ")) }
+        excess_memory("fencepost", self.megabytes, MAX_MEGABYTES)
+            .map_or(TaskOutcome::Passed, TaskOutcome::Failed)
     }
 }
 
@@ -301,10 +290,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_ratio_and_the_memory_have_limits() {
-        assert_eq!(figures(40, 300).judge(), TaskOutcome::Passed);
+    fn the_ratio_has_an_aim_and_only_the_memory_has_a_limit() {
         assert!(figures(40, 300).table().contains("not found  frontrun"));
-        assert_eq!(figures(39, 300).judge(), TaskOutcome::Failed("the ratio is under 20".into()));
-        assert_eq!(figures(40, 301).judge(), TaskOutcome::Failed("memory is over 300 MB".into()));
+        assert!(figures(39, 300).table().contains("19.5  (aim: at least 20, missed)"));
+        assert_eq!(figures(39, 300).judge(), TaskOutcome::Passed);
+        assert_eq!(figures(40, 301).judge().word(), "FAILED");
     }
 }

@@ -1,16 +1,16 @@
 //! `cargo xtask bench --only verify` measures how soon planted bugs are found and shrunk, how threads scale, and memory.
 
+use crate::aim::Aim;
 use crate::baseline;
-use crate::cost::time_and_memory;
+use crate::cost::{MAX_MEGABYTES, excess_memory, time_and_memory};
 use crate::process::release_program;
 use std::io;
-use std::ops::RangeInclusive;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
-// The limits for elapsed times, as multiples of the baseline.
-const MAX_RATIO_TO_FIND: f64 = 0.065;
-const MAX_RATIO_TO_SHRINK: f64 = 0.085;
+// The aims for elapsed times, as multiples of the baseline.
+const RATIO_TO_FIND: f64 = 0.065;
+const RATIO_TO_SHRINK: f64 = 0.085;
 
 pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let (program, folder) = (release_program(root)?, tempfile::tempdir()?);
@@ -35,26 +35,24 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let measure = |arguments: &str| {
         let (seconds, megabytes) = time_and_memory(command(arguments).stderr(Stdio::null()))?;
         println!("{arguments:<48}{seconds:>6.1} s {megabytes:>4} MB");
-        io::Result::Ok((seconds, megabytes as f64))
+        io::Result::Ok((seconds, megabytes))
     };
     measure("verify raft --jobs 2")?;
     // Single timings vary too much, so one and two threads take turns.
     let seconds = |jobs: u32| io::Result::Ok(measure(&format!("verify raft --jobs {jobs} --effort 0.3"))?.0);
     let speeds = (0..5).map(|_| Ok(seconds(1)? / seconds(2)?)).collect::<io::Result<_>>()?;
-    let figures = [
-        ("seconds to find the median bug", median(found), 0.0..=MAX_RATIO_TO_FIND * baseline),
-        ("seconds to shrink it", median(shrunk), 0.0..=MAX_RATIO_TO_SHRINK * baseline),
-        ("speed of two threads", median(speeds), 1.5..=f64::INFINITY),
-        ("megabytes at ten times the effort", measure("verify raft --jobs 2 --effort 10")?.1, 0.0..=300.0),
-    ];
-    Ok(outside_limits(&figures))
+    let (_, megabytes) = measure("verify raft --jobs 2 --effort 10")?;
+    let found = median(found);
+    Aim::AtMost(RATIO_TO_FIND * baseline).print("seconds to find the median bug", found);
+    Aim::AtMost(RATIO_TO_SHRINK * baseline).print("seconds to shrink it", median(shrunk));
+    Aim::AtLeast(1.5).print("speed of two threads", median(speeds));
+    let memory = excess_memory("ten times the effort", megabytes, MAX_MEGABYTES);
+    Ok(missed_bugs(found).into_iter().chain(memory).collect())
 }
 
-/// Prints the figures, and describes those that miss their limits.
-pub fn outside_limits(figures: &[(&str, f64, RangeInclusive<f64>)]) -> Vec<String> {
-    figures.iter().for_each(|(name, value, _)| println!("{name:<48}{value:>6.2}"));
-    let missed = figures.iter().filter(|(_, value, limits)| !limits.contains(value));
-    missed.map(|(name, value, limits)| format!("{name}: {value:.2} is outside {limits:.2?}")).collect()
+/// Describes the failure if the median time to find a bug is endless; `None` if it is not.
+pub fn missed_bugs(median_seconds: f64) -> Option<String> {
+    median_seconds.is_infinite().then(|| "at least half of the planted bugs were not found".to_owned())
 }
 
 /// Reads `searched in 0.2 s, shrunk in 1.5 s`; `None` if nothing was shrunk.

@@ -37,6 +37,11 @@ impl MeasuredCommand {
     }
 }
 
+/// Describes the failure if something took more memory than its limit; `None` if it did not.
+pub fn excess_memory(name: &str, megabytes: u64, limit: u64) -> Option<String> {
+    (megabytes > limit).then(|| format!("{name} took {megabytes} MB, and its limit is {limit} MB"))
+}
+
 /// The processor time of all children that have ended: `cutime` and `cstime` of proc(5), which count hundredths.
 pub fn seconds_of_children() -> io::Result<f64> {
     let stat = fs::read_to_string("/proc/self/stat")?;
@@ -72,4 +77,15 @@ fn kibibytes(pid: &str) -> u64 {
 pub fn children(pid: &str) -> String {
     let threads = fs::read_dir(format!("/proc/{pid}/task")).into_iter().flatten().flatten();
     threads.filter_map(|it| fs::read_to_string(it.path().join("children")).ok()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn memory_may_reach_its_limit() {
+        assert_eq!(excess_memory("a run", 300, 300), None);
+        assert_eq!(excess_memory("a run", 301, 300).unwrap(), "a run took 301 MB, and its limit is 300 MB");
+    }
 }

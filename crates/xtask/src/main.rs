@@ -3,6 +3,7 @@
 //!
 //! This crate depends on no other crate of the project, so it works even if they do not compile.
 
+mod aim;
 mod arm;
 mod baseline;
 mod bench;
@@ -16,6 +17,7 @@ mod bench_start;
 mod bench_systems;
 mod bench_try;
 mod bench_verify;
+mod callgrind;
 mod conformance;
 mod cost;
 mod dist;

@@ -98,22 +98,30 @@ pub fn run(command: Command) -> io::Result<()> {
     status.success().then_some(()).ok_or_else(failed)
 }
 
-/// Runs fencepost, built with the profile `simulator`, with these arguments, in the root of the checkout.
+/// Runs [`dev_program`] with these arguments, in the root of the checkout.
 pub fn fencepost(root: &Path, args: &[&str]) -> io::Result<()> {
-    run(cargo(
-        root,
-        BuildRuntime::Madsim,
-        &[&["run", "--profile", "simulator", "-p", "fencepost", "--"], args].concat(),
-    ))
+    let mut command = Command::new(dev_program(root)?);
+    command.args(args).current_dir(root);
+    run(command)
 }
 
-/// Builds the program as it is installed, and returns its path. `FENCEPOST` names another build.
+/// Builds the program for a task, and returns its path. `FENCEPOST` names another build.
+pub fn dev_program(root: &Path) -> io::Result<PathBuf> {
+    program(root, "dev", "debug")
+}
+
+/// Builds the program as it is installed, for a measurement, and returns its path. `FENCEPOST` names another build.
 pub fn release_program(root: &Path) -> io::Result<PathBuf> {
+    program(root, "release", "release")
+}
+
+fn program(root: &Path, profile: &str, folder: &str) -> io::Result<PathBuf> {
     if let Some(path) = std::env::var_os("FENCEPOST") {
-        return std::fs::canonicalize(path);
+        let unusable = |error| io::Error::other(format!("FENCEPOST={}: {error}", path.display()));
+        return std::fs::canonicalize(&path).map_err(unusable);
     }
-    run(cargo(root, BuildRuntime::Madsim, &["build", "--release", "--package", "fencepost"]))?;
-    Ok(target(root).join("release/fencepost"))
+    run(cargo(root, BuildRuntime::Madsim, &["build", "--profile", profile, "--package", "fencepost"]))?;
+    Ok(target(root).join(folder).join("fencepost"))
 }
 
 /// The program that the tests are built with.

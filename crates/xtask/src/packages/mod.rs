@@ -12,7 +12,7 @@ mod tests;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::process::{self, BuildRuntime};
+use crate::process;
 use crate::tools::Tools;
 use case::Case;
 use install::Installation;
@@ -68,7 +68,7 @@ pub fn run(root: &Path, options: &Options) -> io::Result<()> {
     if let Some(missing) = missing.filter(|_| !options.check && !options.install && options.exec.is_none()) {
         return Err(io::Error::other(format!("a measurement {missing}")));
     }
-    let fencepost = if options.install { PathBuf::new() } else { fencepost(root)? };
+    let fencepost = if options.install { PathBuf::new() } else { process::dev_program(root)? };
     run_versions(root, options, &fencepost, selected)?;
     let has_run_all = options.only.is_empty() && !options.install && !options.check;
     if has_run_all { pages::write(root, &cases) } else { Ok(()) }
@@ -113,16 +113,6 @@ fn select<'a>(cases: &'a [Case], only: &[String]) -> io::Result<Vec<Selected<'a>
         }
     }
     Ok(selected)
-}
-
-/// The program that `$FENCEPOST` names, or else a build with the profile `simulator`.
-fn fencepost(root: &Path) -> io::Result<PathBuf> {
-    if let Some(binary) = std::env::var_os("FENCEPOST") {
-        return std::path::absolute(binary);
-    }
-    let build = ["build", "--profile", "simulator", "-p", "fencepost"];
-    process::run(process::cargo(root, BuildRuntime::Madsim, &build))?;
-    Ok(process::target(root).join("simulator/fencepost"))
 }
 
 fn run_version(root: &Path, options: &Options, fencepost: &Path, selected: Selected) -> io::Result<()> {

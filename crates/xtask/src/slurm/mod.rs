@@ -6,7 +6,7 @@
 mod cluster;
 
 use crate::outcome::TaskOutcome;
-use crate::process::{BuildRuntime, cargo, output_of, succeeds, target};
+use crate::process::{dev_program, output_of, succeeds};
 use cluster::Cluster;
 use std::collections::BTreeSet;
 use std::fs;
@@ -23,17 +23,7 @@ pub fn run(root: &Path, runs: u64, binary: Option<PathBuf>) -> TaskOutcome {
         eprintln!("{why}");
         return TaskOutcome::NotRun(why);
     }
-    binary.map_or_else(|| build(root), fs::canonicalize).and_then(|binary| sweep(&binary, runs)).into()
-}
-
-fn build(root: &Path) -> io::Result<PathBuf> {
-    println!("Building fencepost");
-    output_of(&mut cargo(
-        root,
-        BuildRuntime::Madsim,
-        &["build", "--profile", "simulator", "-p", "fencepost"],
-    ))?;
-    Ok(target(root).join("simulator/fencepost"))
+    binary.map_or_else(|| dev_program(root), fs::canonicalize).and_then(|binary| sweep(&binary, runs)).into()
 }
 
 fn sweep(binary: &Path, runs: u64) -> io::Result<()> {
