@@ -6,7 +6,11 @@ mod commands;
 mod follows;
 mod inputs;
 mod output;
+#[cfg(unix)]
+mod output_files;
 pub mod scenario_workflow;
+#[cfg(unix)]
+mod second_attempts;
 pub mod stopping;
 #[cfg(unix)]
 mod user_files;

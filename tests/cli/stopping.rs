@@ -8,8 +8,8 @@ use std::process::{Child, Stdio};
 /// A scenario with one run that takes minutes.
 pub const ENDLESS: &str = "title = 't'\nseeds = 1\nlength = '24h'\nbudget.steps = 1000000000\nclients.count = 30\n\
                            workload = { hold = '5m', patience = '1h' }\nlock = 'redlock'\nsettings.ttl = '10m'\n";
-const SIGINT: i32 = 2;
-const SIGTERM: i32 = 15;
+pub const SIGINT: i32 = 2;
+pub const SIGTERM: i32 = 15;
 
 unsafe extern "C" {
     safe fn kill(process: i32, signal: i32) -> i32;

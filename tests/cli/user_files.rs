@@ -66,6 +66,19 @@ fn prune_deletes_only_the_files_that_a_run_wrote() {
 }
 
 #[test]
+fn prune_keeps_as_many_runs_as_it_is_asked_to() {
+    let project = project();
+    for _ in 0..3 {
+        project.run("run tiny.toml --store").expect(0, &[]);
+    }
+    for keep in [usize::MAX, usize::MAX - 1, 3] {
+        let text = project.run(&format!("prune --keep {keep}")).expect(0, &[]);
+        assert!(!text.contains("deleted"), "{text}");
+    }
+    assert_eq!(project.run("prune --keep 2").stdout.matches("deleted").count(), 1);
+}
+
+#[test]
 fn a_stored_run_without_a_manifest_opens_and_is_not_overwritten() {
     let project = project();
     project.run("run tiny.toml --out old").expect(0, &[]);
@@ -74,7 +87,7 @@ fn a_stored_run_without_a_manifest_opens_and_is_not_overwritten() {
     project.run("run tiny.toml --out old").expect(254, &["is not empty"]);
     project.run("report old").expect(0, &[]);
     project.write("old/index.html", "mine");
-    project.run("report old").expect(254, &["fencepost did not write it"]);
+    project.run("report old").expect(254, &["is not a page that fencepost wrote"]);
     assert_eq!(project.read("old/index.html"), "mine");
 }
 
@@ -96,6 +109,45 @@ fn an_accepted_file_keeps_its_mode_and_its_links() {
         assert_eq!(project.path(&common).metadata().unwrap().permissions().mode() & 0o777, 0o600);
     }
     assert!(project.path("soft.toml").is_symlink());
+}
+
+/// The ways in which editors save a text.
+const SAVED_AS: [fn(&str) -> Vec<u8>; 6] = [
+    |text| text.replace('\n', "\r\n").into_bytes(),
+    |text| text.replace('\n', "\r").into_bytes(),
+    |text| text.replace("'redis'\n", "'redis'\r\n").into_bytes(),
+    |text| format!("\u{feff}{text}").into_bytes(),
+    |text| {
+        format!("\u{feff}{text}").replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect()
+    },
+    |text| format!("\u{feff}{text}").encode_utf16().flat_map(u16::to_be_bytes).collect(),
+];
+
+/// Checks that a command changes a file in the same way, however it was saved.
+fn assert_keeps_form(command: &str, text: &str, forms: &[fn(&str) -> Vec<u8>]) {
+    let project = TempProject::new();
+    project.write("file.toml", text);
+    project.run(command).expect(0, &[]);
+    let accepted = project.read("file.toml");
+    assert_ne!(accepted, text);
+    for (index, saved) in forms.iter().enumerate() {
+        project.write("file.toml", saved(text));
+        project.run(command).expect(0, &[]);
+        assert!(fs::read(project.path("file.toml")).unwrap() == saved(&accepted), "form {index}");
+    }
+}
+
+#[test]
+fn an_accepted_scenario_keeps_its_line_ends_and_its_encoding() {
+    let with_floors = format!("# Größe: 5 €\n{PAUSE}[floor]\n");
+    assert_keeps_form("run file.toml --accept-weaker --no-store", &with_floors, &SAVED_AS);
+}
+
+#[test]
+#[ignore = "needs the gate"]
+fn an_accepted_job_file_keeps_its_line_ends_and_its_encoding() {
+    let job = "lock = 'coordinator'\n[job]\nlease = '3s'  # Größe\nwork = '1s'\n";
+    assert_keeps_form("compare file.toml --accept", job, &SAVED_AS[4..5]);
 }
 
 #[test]
@@ -120,6 +172,6 @@ fn a_full_disk_leaves_an_accepted_file_as_it_was() {
 fn try_keeps_a_file_of_the_user_that_has_the_name_of_its_result() {
     let project = project();
     project.write("out/try.json", "{}");
-    project.run("try --out out -- true").expect(254, &["fencepost did not write it"]);
+    project.run("try --out out -- true").expect(254, &["is not a result of `try` that fencepost wrote"]);
     assert_eq!(project.read("out/try.json"), "{}");
 }

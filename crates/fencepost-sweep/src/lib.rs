@@ -7,6 +7,7 @@
 
 mod catalogue;
 mod crowds;
+pub mod edited_file;
 mod exit;
 mod guarded_run;
 mod hex;

@@ -46,7 +46,10 @@ impl<'a> OutputFolder<'a> {
             return Ok(());
         }
         let message = format!("`{}` is not empty", self.dir.display());
-        Err(Refused::bad(message, "name another folder: nothing is overwritten"))
+        Err(Refused::bad(
+            message,
+            "name another folder: nothing is overwritten but an unfinished run of the same command",
+        ))
     }
 
     /// Writes a new file. Unlike [`write`](Self::write), it does not wait for the disk.
@@ -90,7 +93,7 @@ impl<'a> OutputFolder<'a> {
     }
 
     /// Whether fencepost has written this file, and nobody has changed it since.
-    pub(crate) fn owns(self, name: impl AsRef<Path>) -> bool {
+    pub fn owns(self, name: impl AsRef<Path>) -> bool {
         let name = name.as_ref();
         self.path(name).is_file() && self.entries().iter().any(|it| it.file == name && self.is_unchanged(it))
     }

@@ -35,6 +35,7 @@ impl TextFile {
     pub const PLAN: TextFile = TextFile::new("a plan", 1 << 28);
     pub const RESULTS: TextFile = TextFile::new("a file of results", 1 << 28);
     pub const LOG: TextFile = TextFile::new("a log", 1 << 30);
+    pub const OUTPUT: TextFile = TextFile::new("an output", 1 << 30);
 
     const fn new(noun: &'static str, max_bytes: u64) -> TextFile {
         TextFile { noun, max_bytes, skips_comments: false }

@@ -63,6 +63,12 @@ pub fn check_writable(path: &Path) -> io::Result<()> {
     regular_file(path)?.map_or(Ok(()), |file| draft_beside(&file).map(drop))
 }
 
+/// Whether [`replace`] would discard bytes: the path leads to a regular file that is not empty.
+pub fn would_discard_content(path: &Path) -> bool {
+    let Ok(Some(file)) = regular_file(path) else { return false };
+    file.metadata().is_ok_and(|found| found.len() > 0)
+}
+
 /// Follows links to the regular file, which need not exist. `None` if they lead to a pipe, a device or an open file.
 fn regular_file(path: &Path) -> io::Result<Option<PathBuf>> {
     let mut path = path.to_owned();

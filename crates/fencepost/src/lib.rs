@@ -69,6 +69,7 @@ mod left_out;
 mod numbered_file;
 mod output;
 mod output_file;
+mod output_kind;
 mod progress;
 mod scheduler;
 mod stopwatch;

@@ -1,8 +1,9 @@
-//! Writes output files completely or not at all. The path `-` stands for standard output.
+//! Writes output files completely or not at all, and never over a file of another kind. The path `-` stands for standard
+//! output.
 
 use crate::output::{print_data, print_stderr};
-use fencepost_report::page::is_page;
-use fencepost_sweep::{OutputFolder, Refused, whole_file};
+use crate::output_kind::OutputKind;
+use fencepost_sweep::{OutputFolder, Refused, TextFile, edited_file, whole_file};
 use std::fs;
 use std::io::{self, ErrorKind};
 use std::path::Path;
@@ -14,24 +15,26 @@ pub(crate) fn is_stdout(path: &Path) -> bool {
     path == Path::new("-")
 }
 
-/// Fails if one of these files cannot be written. Commands call this before they run anything.
-pub(crate) fn check_writable(paths: &[Option<&Path>]) -> Result<(), Refused> {
-    let mut files = paths.iter().flatten().filter(|path| !is_stdout(path));
-    files.try_for_each(|path| whole_file::check_writable(path).map_err(|error| unwritable(path, &error)))
+/// Fails if [`save`] would refuse this file. Commands call this before they run anything.
+pub(crate) fn check_writable(kind: OutputKind, path: Option<&Path>) -> Result<(), Refused> {
+    let Some(path) = path.filter(|path| !is_stdout(path)) else { return Ok(()) };
+    check_replaceable(kind, path)?;
+    whole_file::check_writable(path).map_err(|error| unwritable(path, &error))
 }
 
-/// Writes a file that the user has named.
-pub(crate) fn save(path: &Path, text: &str) -> Result<(), Refused> {
+/// Writes an output. Every file that an option names is written here.
+pub(crate) fn save(kind: OutputKind, path: &Path, text: &str) -> Result<(), Refused> {
     if is_stdout(path) {
         print_data(text);
         return Ok(());
     }
+    check_replaceable(kind, path)?;
     whole_file::replace(path, text.as_bytes()).map_err(|error| unwritable(path, &error))
 }
 
 /// Like [`save`], and prints the file's path after `label`.
-pub(crate) fn save_and_say(label: &str, path: &Path, text: &str) -> Result<(), Refused> {
-    save(path, text)?;
+pub(crate) fn save_and_say(label: &str, kind: OutputKind, path: &Path, text: &str) -> Result<(), Refused> {
+    save(kind, path, text)?;
     if !is_stdout(path) {
         print_stderr(&format!("{label}{}\n", path.display()));
     }
@@ -46,25 +49,33 @@ pub(crate) fn save_page(
     page: impl FnOnce() -> Result<String, Refused>,
 ) -> Result<(), Refused> {
     match (named, folder) {
-        (Some(path), _) => save_and_say(label, path, &page()?),
+        (Some(path), _) => save_and_say(label, OutputKind::Page, path, &page()?),
         (None, Some(folder)) => {
             let path = folder.join(PAGE);
-            check_replaceable(&path, is_page)?;
+            check_replaceable(OutputKind::Page, &path)?;
             let page = page()?;
             OutputFolder::at(folder).list(PAGE, Some(page.as_bytes()))?;
-            save_and_say(label, &path, &page)
+            save_and_say(label, OutputKind::Page, &path, &page)
         }
         (None, None) => Ok(()),
     }
 }
 
-/// Fails if the file exists, unless its text shows that it is an earlier output of fencepost.
-pub(crate) fn check_replaceable(path: &Path, is_own: impl Fn(&str) -> bool) -> Result<(), Refused> {
-    if !path.exists() || fs::read_to_string(path).is_ok_and(|text| is_own(&text)) {
+/// Writes the changes of `--accept` into the file that they belong to.
+pub(crate) fn save_edited(path: &Path, text: &str) -> Result<(), Refused> {
+    edited_file::rewrite(path, text).map_err(|error| unwritable(path, &error))
+}
+
+/// Fails if writing would destroy anything but an earlier output of this kind.
+fn check_replaceable(kind: OutputKind, path: &Path) -> Result<(), Refused> {
+    if !whole_file::would_discard_content(path) {
         return Ok(());
     }
-    let message = format!("`{}` exists, and fencepost did not write it", path.display());
-    Err(Refused::bad(message, "move it, or name another place with `--out`"))
+    if TextFile::OUTPUT.read(path).is_ok_and(|text| kind.matches(&text)) {
+        return Ok(());
+    }
+    let message = format!("`{}` exists, and is not {} that fencepost wrote", path.display(), kind.noun());
+    Err(Refused::bad(message, "write the output to another place, or move that file"))
 }
 
 /// Creates a folder and its parents. Fails if it exists, so the caller may delete it again with all that is in it.
@@ -91,11 +102,11 @@ mod tests {
     #[test]
     fn a_file_is_there_as_a_whole_or_not_at_all() {
         let folder = tempfile::tempdir().unwrap();
-        let (path, files) = (folder.path().join("lanes.svg"), || fs::read_dir(&folder).unwrap().count());
-        check_writable(&[Some(&path)]).unwrap();
+        let (path, files) = (folder.path().join("small.toml"), || fs::read_dir(&folder).unwrap().count());
+        check_writable(OutputKind::PartlyShrunkScenario, Some(&path)).unwrap();
         assert_eq!(files(), 0, "a check leaves nothing");
-        for text in ["one", "another"] {
-            save(&path, text).unwrap();
+        for text in [crate::output_kind::PARTLY_SHRUNK, "another"] {
+            save(OutputKind::PartlyShrunkScenario, &path, text).unwrap();
             assert_eq!((&*fs::read_to_string(&path).unwrap(), files()), (text, 1));
         }
     }
@@ -103,7 +114,7 @@ mod tests {
     #[test]
     fn what_cannot_be_written_is_refused_with_its_name() {
         for path in ["/no such folder/lanes.svg", "src", "/"] {
-            let refused = check_writable(&[Some(Path::new(path))]).unwrap_err();
+            let refused = check_writable(OutputKind::Diagram, Some(Path::new(path))).unwrap_err();
             assert!(refused.to_string().contains(&format!("`{path}`")), "{refused}");
         }
     }

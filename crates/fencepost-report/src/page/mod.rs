@@ -179,14 +179,6 @@ pub(crate) fn document(title: &str, body: &Markup) -> String {
     page.into_string()
 }
 
-/// Whether fencepost has rendered this text: it has the head that [`document`] gives every page.
-#[doc(hidden)]
-pub fn is_page(text: &str) -> bool {
-    text.starts_with("<!DOCTYPE html>")
-        && text.contains(r#"<meta name="color-scheme" content="light dark"><title>"#)
-        && text.contains(r#"</title><link rel="icon" href="data:,"><style>"#)
-}
-
 /// The pattern that marks the time of a fault in plots, so that it does not depend on colour alone.
 fn hatching() -> Markup {
     html! {

@@ -63,6 +63,13 @@ pub struct Head {
     pub finished: Option<Finished>,
 }
 
+impl Head {
+    /// Whether the sweep has reached its end: it is not running, and was neither killed nor stopped.
+    pub fn is_complete(&self) -> bool {
+        self.finished.as_ref().is_some_and(|end| !end.stopped)
+    }
+}
+
 /// The scenarios, filters and seeds that the user asked to run, as stored in `run.json`.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

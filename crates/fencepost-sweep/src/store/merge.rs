@@ -77,15 +77,11 @@ fn join(parts: &[&StoredSweep], head: &Head, out: OutputFolder<'_>) -> Result<Fi
     let more =
         firsts.iter().filter(|(scenario, variant, seed)| !is_sample(row_digest(scenario, variant), *seed));
     let ends: Vec<&Finished> = parts.iter().filter_map(|part| part.head.finished.as_ref()).collect();
-    let stopped = ends.iter().any(|end| end.stopped);
-    let repeated = match stopped {
-        true => ends.iter().map(|end| end.repeated).sum(),
-        false => samples + more.count() as u64,
-    };
+    let repeated = samples + more.count() as u64;
     let not_repeated = differing(&ends, head);
     let mut summary = Summary::of_stored(&rows);
-    summary.close(repeated, not_repeated.len() as u64, stopped);
-    Ok(Finished { runs, repeated, not_repeated, stopped, exit: summary.exit })
+    summary.close(repeated, not_repeated.len() as u64, false);
+    Ok(Finished { runs, repeated, not_repeated, stopped: false, exit: summary.exit })
 }
 
 /// Writes the searches of all parts to `out`, in the order of the rows, and copies their stories.

@@ -45,9 +45,9 @@ pub(super) fn complete_set(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, R
                 format!("`{name}` is one of {} parts, and others are of {}", part.of, of.unwrap_or(0));
             return Err(Refused::bad(message, "name the parts of one run only"));
         }
-        let other = known.get(&part.part).filter(|other| other.head.finished.is_some());
+        let other = known.get(&part.part).filter(|other| other.head.is_complete());
         match other {
-            Some(other) if stored.head.finished.is_some() => {
+            Some(other) if stored.head.is_complete() => {
                 let message = format!("`{}` and `{name}` are both part {part}", other.dir.display());
                 return Err(Refused::bad(message, "name each part once"));
             }
@@ -57,7 +57,7 @@ pub(super) fn complete_set(parts: &[StoredSweep]) -> Result<Vec<&StoredSweep>, R
         }
     }
     let of = of.ok_or_else(|| Refused::bad("there is nothing to merge", "name the folders of the parts"))?;
-    let is_finished = |part: &u64| known.get(part).is_some_and(|stored| stored.head.finished.is_some());
+    let is_finished = |part: &u64| known.get(part).is_some_and(|stored| stored.head.is_complete());
     let missing: Vec<Partition> =
         (1..=of).filter(|part| !is_finished(part)).map(|part| Partition { part, of }).collect();
     let known: Vec<&StoredSweep> = known.into_values().collect();

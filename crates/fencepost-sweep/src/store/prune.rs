@@ -2,7 +2,7 @@
 
 use super::folder::{LATEST, is_folder_name, list_stored_runs};
 use super::read::RUN_FILE;
-use super::write::WRITING;
+use super::write::is_written;
 use crate::{OutputFolder, Refused};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -47,7 +47,7 @@ pub fn pruning(reports: &Path, keep: usize) -> Result<Pruning, Refused> {
             Some(KeepReason::Latest)
         } else if is_written(&run.dir) {
             Some(KeepReason::Written)
-        } else if index + keep >= count {
+        } else if count - index <= keep {
             Some(KeepReason::New)
         } else {
             (!OutputFolder::at(&run.dir).owns(RUN_FILE)).then_some(KeepReason::NoManifest)
@@ -75,12 +75,4 @@ impl Pruning {
 
 fn cannot_delete(dir: &Path, error: &std::io::Error) -> Refused {
     Refused::bad(format!("`{}` cannot be deleted: {error}", dir.display()), "look at its permissions")
-}
-
-/// Whether a live process is still writing the folder, judging by the process id in the marker file. Always
-/// `false` on systems without `/proc`.
-fn is_written(dir: &Path) -> bool {
-    let Ok(token) = fs::read_to_string(dir.join(WRITING)) else { return false };
-    let process = token.split('-').next().unwrap_or_default();
-    process.parse::<u32>().is_ok_and(|process| Path::new("/proc").join(process.to_string()).exists())
 }

@@ -69,8 +69,8 @@ impl Store {
     /// Creates the folder and writes `run.json`. The folder must be empty or not exist.
     ///
     /// `token` identifies the sweep. If an earlier process began the folder with the same token and
-    /// did not finish it, its files are deleted first. The same holds for an unfinished part of the
-    /// same sweep: its worker was lost, and this one replaces it.
+    /// did not finish it, its files are deleted first. The same holds for an attempt at the same sweep
+    /// that was stopped or killed.
     pub fn create(
         dir: &Path,
         head: Head,
@@ -78,7 +78,7 @@ impl Store {
         measured: MeasurementScope,
         renderer: Box<dyn TextRenderer>,
     ) -> Result<Store, Refused> {
-        let folder = begin(dir, token, is_unfinished_part(dir, &head))?;
+        let folder = begin(dir, token, is_unfinished_attempt(dir, &head))?;
         folder.write_without_digest(RUN_FILE, &json(&head))?;
         let mut file = folder.add_growing(RUNS_FILE)?;
         let path = dir.join(RUNS_FILE);
@@ -207,14 +207,19 @@ impl Store {
 /// Marks a folder as being written. It must be empty, not exist, or hold an unfinished attempt that this one replaces.
 ///
 /// An attempt is replaced if it has the same token, if it was killed before it wrote `run.json`, or if it
-/// `is_same_part`. Only the files that it wrote are deleted.
-pub(crate) fn begin<'a>(dir: &'a Path, token: &str, is_same_part: bool) -> Result<OutputFolder<'a>, Refused> {
+/// `is_same_sweep`. Only the files that it wrote are deleted.
+pub(crate) fn begin<'a>(
+    dir: &'a Path,
+    token: &str,
+    is_same_sweep: bool,
+) -> Result<OutputFolder<'a>, Refused> {
     let folder = OutputFolder::at(dir);
-    let is_replaced = is_same_part || Store::is_begun_by(dir, token) || !dir.join(RUN_FILE).exists();
-    if is_replaced && folder.owns(WRITING) {
-        folder.remove_own_files(WRITING).map_err(|error| cannot_write(dir, &error))?;
-    } else {
-        folder.create_empty()?;
+    let is_replaced = is_same_sweep || Store::is_begun_by(dir, token) || !dir.join(RUN_FILE).exists();
+    // An attempt that was stopped has removed its mark.
+    let identifying_file = [WRITING, RUN_FILE].into_iter().find(|name| folder.owns(name));
+    match identifying_file.filter(|_| is_replaced) {
+        Some(last) => folder.remove_own_files(last).map_err(|error| cannot_write(dir, &error))?,
+        None => folder.create_empty()?,
     }
     folder.add(WRITING, token.as_bytes())?;
     Ok(folder)
@@ -232,10 +237,22 @@ pub(crate) fn first_line() -> String {
     format!("{{\"format\":{STORE_FORMAT}}}\n")
 }
 
-/// Whether the folder holds an unfinished attempt at the part of the sweep that `head` describes.
-fn is_unfinished_part(dir: &Path, head: &Head) -> bool {
+/// Whether the folder holds a stopped or killed attempt at the sweep that `head` describes. A part is replaced even
+/// while its process seems to live, because that process may have run on another machine.
+fn is_unfinished_attempt(dir: &Path, head: &Head) -> bool {
     let Ok(StoredSweep { head: found, .. }) = StoredSweep::open(dir) else { return false };
-    head.partition.is_some() && found == Head { started: found.started.clone(), ..head.clone() }
+    if found.is_complete() || (head.partition.is_none() && is_written(dir)) {
+        return false;
+    }
+    *head == Head { started: head.started.clone(), finished: None, ..found }
+}
+
+/// Whether a live process is still writing the folder, judging by the process id in the marker file. Always
+/// `false` on systems without `/proc`.
+pub(super) fn is_written(dir: &Path) -> bool {
+    let Ok(token) = fs::read_to_string(dir.join(WRITING)) else { return false };
+    let process = token.split('-').next().unwrap_or_default();
+    process.parse::<u32>().is_ok_and(|process| Path::new("/proc").join(process.to_string()).exists())
 }
 
 /// Formats a small value as pretty-printed JSON.

@@ -21,7 +21,7 @@ impl Baseline {
         let stored = find(Some(run))?;
         let rows = stored.count_runs()?.rows;
         let name = stored.dir.display().to_string();
-        let has_ended = stored.head.finished.as_ref().is_some_and(|end| !end.stopped);
+        let has_ended = stored.head.is_complete();
         let flaw = missing_runs(&rows).or((!has_ended).then(|| "it was stopped before its end".to_owned()));
         match flaw {
             Some(flaw) => Err(Refused::bad(

@@ -1,12 +1,14 @@
 //! `fencepost man`: writes one man page for the program and one for each command.
 
 use crate::cli::Cli;
+use crate::output_file::save;
+use crate::output_kind::OutputKind;
 use clap::{Args, Command, CommandFactory};
 use clap_mangen::Man;
-use fencepost_sweep::{Refused, whole_file};
+use fencepost_sweep::Refused;
 use std::fs;
 use std::io;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
 #[derive(Debug, Args)]
 pub(crate) struct ManArgs {
@@ -16,19 +18,13 @@ pub(crate) struct ManArgs {
 }
 
 pub(crate) fn man(args: &ManArgs) -> Result<String, Refused> {
-    let out = args.out.display();
-    let count =
-        write(&args.out).map_err(|error| Refused::unwritable(&args.out, error, "name another folder"))?;
-    Ok(format!("Wrote  {count} pages to {out}\n"))
-}
-
-fn write(folder: &Path) -> io::Result<usize> {
-    fs::create_dir_all(folder)?;
-    let pages = pages()?;
+    let folder = &args.out;
+    fs::create_dir_all(folder).map_err(|error| Refused::unwritable(folder, error, "name another folder"))?;
+    let pages = pages().expect("memory can be written");
     for (name, page) in &pages {
-        whole_file::replace(&folder.join(name), page)?;
+        save(OutputKind::ManPage, &folder.join(name), &String::from_utf8_lossy(page))?;
     }
-    Ok(pages.len())
+    Ok(format!("Wrote  {} pages to {}\n", pages.len(), folder.display()))
 }
 
 /// Returns the file name and content of each man page: first the program's, then one for each subcommand.

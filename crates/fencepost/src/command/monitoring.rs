@@ -1,6 +1,7 @@
 //! The options of `run` and `try` that write files for monitoring systems.
 
 use crate::output_file::{check_writable, save_and_say};
+use crate::output_kind::OutputKind;
 use clap::Args;
 use fencepost_report::monitoring::{MonitoredLock, alert_rules, open_metrics};
 use fencepost_sweep::Refused;
@@ -23,11 +24,17 @@ impl MonitoringArgs {
 
     /// Reports an unwritable file before anything is run.
     pub fn check(&self) -> Result<(), Refused> {
-        check_writable(&[self.metrics.as_deref(), self.alerts.as_deref()])
+        check_writable(OutputKind::Metrics, self.metrics.as_deref())?;
+        check_writable(OutputKind::AlertRules, self.alerts.as_deref())
     }
 
     pub fn write(&self, locks: &[MonitoredLock]) -> Result<(), Refused> {
-        self.metrics.iter().try_for_each(|path| save_and_say("Wrote    ", path, &open_metrics(locks)))?;
-        self.alerts.iter().try_for_each(|path| save_and_say("Wrote    ", path, &alert_rules(locks)))
+        if let Some(path) = &self.metrics {
+            save_and_say("Wrote    ", OutputKind::Metrics, path, &open_metrics(locks))?;
+        }
+        if let Some(path) = &self.alerts {
+            save_and_say("Wrote    ", OutputKind::AlertRules, path, &alert_rules(locks))?;
+        }
+        Ok(())
     }
 }

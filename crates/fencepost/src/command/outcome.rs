@@ -5,6 +5,7 @@ use super::baseline::Baseline;
 use super::index;
 use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save, save_page};
+use crate::output_kind::OutputKind;
 use fencepost_explore::grid::Grid;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::markdown;
@@ -39,7 +40,7 @@ impl RequestedReports {
         github: bool,
         against: Option<&str>,
     ) -> Result<RequestedReports, Refused> {
-        check_writable(&[junit])?;
+        check_writable(OutputKind::Junit, junit)?;
         let against = against.map(Baseline::open).transpose()?;
         Ok(RequestedReports { junit: junit.map(Path::to_owned), github, against })
     }
@@ -101,7 +102,7 @@ impl RequestedReports {
             print_data(&ci::missing_runs_annotation(verdict.rows));
             append_to_job_summary(&summary());
         }
-        self.junit.iter().try_for_each(|path| save(path, &verdict.junit()))
+        self.junit.iter().try_for_each(|path| save(OutputKind::Junit, path, &verdict.junit()))
     }
 }
 

@@ -4,6 +4,7 @@ use super::shared_args::{Common, Format};
 use super::{Outcome, index, note_overridden_scenario};
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save};
+use crate::output_kind::OutputKind;
 use crate::supervisor::{Supervision, fatal_plan};
 use clap::{Args, ValueEnum};
 use fencepost_check::{Rules, export};
@@ -83,7 +84,9 @@ fn show_plan(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayErr
 
 fn show_run(catalogue: &Catalogue, args: &ReplayArgs) -> Result<Exit, ReplayError> {
     let runtime = args.common.runtime()?;
-    check_writable(&picture_paths(args))?;
+    check_writable(OutputKind::Diagram, args.svg.as_deref())?;
+    check_writable(OutputKind::Diagram, args.messages.as_deref())?;
+    check_writable(OutputKind::Page, args.html.as_deref())?;
     let replayed = replay_here(catalogue, args, runtime)?;
     let options = ReplayOptions { width: terminal_width(), messages: args.verbose, every_event: args.all };
     match (args.export, args.common.format) {
@@ -137,15 +140,22 @@ fn picture_paths(args: &ReplayArgs) -> [Option<&Path>; 3] {
 
 fn draw(args: &ReplayArgs, replayed: &Replayed) -> Result<(), Refused> {
     let options = PictureOptions { every_event: args.all, ..PictureOptions::default() };
-    let lanes = || picture(replayed, &options).svg;
-    let renderers: [&dyn Fn() -> String; 3] =
-        [&lanes, &|| messages(replayed, &options).svg, &|| replay_html(replayed, args.all)];
-    for (path, render) in picture_paths(args).into_iter().zip(renderers) {
-        let Some(path) = path else { continue };
-        save(path, &render())?;
-        if !is_stdout(path) {
-            print(&format!("Wrote  {}\n", path.display()));
-        }
+    if let Some(path) = &args.svg {
+        save_picture(OutputKind::Diagram, path, &picture(replayed, &options).svg)?;
+    }
+    if let Some(path) = &args.messages {
+        save_picture(OutputKind::Diagram, path, &messages(replayed, &options).svg)?;
+    }
+    if let Some(path) = &args.html {
+        save_picture(OutputKind::Page, path, &replay_html(replayed, args.all))?;
+    }
+    Ok(())
+}
+
+fn save_picture(kind: OutputKind, path: &Path, text: &str) -> Result<(), Refused> {
+    save(kind, path, text)?;
+    if !is_stdout(path) {
+        print(&format!("Wrote  {}\n", path.display()));
     }
     Ok(())
 }

@@ -2,6 +2,7 @@
 
 use super::index;
 use crate::output_file::{save, save_page};
+use crate::output_kind::OutputKind;
 use clap::Args;
 use fencepost_report::detection::DetectionResults;
 use fencepost_report::page::{DataSheets, LoadedRun, decision, page, summary};
@@ -38,11 +39,11 @@ pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Ref
     let mut sheets = DataSheets::of(catalogue, &index(catalogue)?, &loaded.head);
     sheets.detection = args.detection.as_deref().map(detection).transpose()?;
     if args.decision || args.summary {
-        let text = match args.decision {
-            true => decision(&loaded, &sheets),
-            false => summary(&loaded, &sheets, against.as_ref()),
+        let path = args.out.as_deref().unwrap_or(Path::new("-"));
+        return match args.decision {
+            true => save(OutputKind::DecisionRecord, path, &decision(&loaded, &sheets)),
+            false => save(OutputKind::Summary, path, &summary(&loaded, &sheets, against.as_ref())),
         };
-        return save(args.out.as_deref().unwrap_or(Path::new("-")), &text);
     }
     save_page("Report   ", args.out.as_deref(), Some(&stored.dir), || {
         Ok(page(&loaded, &sheets, against.as_ref()))

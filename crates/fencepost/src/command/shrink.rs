@@ -5,6 +5,7 @@ use super::shared_args::{RuntimeArg, runtime};
 use super::{Outcome, index};
 use crate::output::{print, print_data};
 use crate::output_file::{is_stdout, save};
+use crate::output_kind::{OutputKind, PARTLY_SHRUNK};
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use clap::Args;
@@ -49,7 +50,8 @@ pub(crate) fn shrink(catalogue: &Catalogue, args: &ShrinkArgs, supervision: &Sup
         print_data(&text);
     } else {
         let path = args.out.clone().unwrap_or_else(|| default_path(&smaller, &args.case));
-        write(&path, &format!("{}\n{text}", schema_line(&path)))?;
+        let mark = if smaller.stopped { format!("{PARTLY_SHRUNK}\n") } else { String::new() };
+        write(&path, &format!("{}{mark}\n{text}", schema_line(&path)))?;
         print(&shrunk::to_text(&smaller));
         print(&format!("Wrote  {}\n", path.display()));
         if !args.expect_broken {
@@ -66,16 +68,10 @@ fn default_path(Shrunk { case, name, .. }: &Shrunk, typed: &str) -> PathBuf {
     Path::new(SCENARIO_FOLDER).join(REGRESSIONS).join(format!("{}.toml", of_story.as_ref().unwrap_or(name)))
 }
 
-/// Writes the shrunk scenario. Fails if the file exists with different content, which may be a user's edits.
+/// Writes the shrunk scenario. It replaces only what a stopped command wrote, because users edit these files.
 fn write(path: &Path, text: &str) -> Result<(), Refused> {
     if fs::read_to_string(path).is_ok_and(|there| there == text) {
         return Ok(());
-    }
-    if path.exists() {
-        return Err(Refused::bad(
-            format!("`{}` already exists, and is different", path.display()),
-            "name another file with `--out`",
-        ));
     }
     if let Some(folder) = path.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         fs::create_dir_all(folder).map_err(|error| {
@@ -85,5 +81,5 @@ fn write(path: &Path, text: &str) -> Result<(), Refused> {
             )
         })?;
     }
-    save(path, text)
+    save(OutputKind::PartlyShrunkScenario, path, text)
 }

@@ -3,7 +3,8 @@
 
 use super::try_program::{self, TestSetup, TryArgs};
 use crate::output::print_stderr;
-use crate::output_file::{check_replaceable, save, save_and_say};
+use crate::output_file::{save, save_and_say};
+use crate::output_kind::OutputKind;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use clap::{Args, FromArgMatches};
@@ -12,7 +13,6 @@ use fencepost_report::libraries::{
     LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
     index_page,
 };
-use fencepost_report::page::is_page;
 use fencepost_sweep::{Exit, Refused, StopFlag, threads};
 use fencepost_try::parallel::in_parallel;
 use fencepost_try::survey::{LibrarySurvey, PreparedSearch, SurveyFindings, servers_of};
@@ -164,8 +164,7 @@ impl SurveyArgs {
             let text = serde_json::to_string(&json::Numbered::new(result))
                 .expect("plain data can be written as JSON");
             let path = self.result_file(&result.worker);
-            check_replaceable(&path, |text| json::read_numbered::<LibraryResult>(text).is_ok())?;
-            return save(&path, &text).map(|()| Exit::AsExpected);
+            return save(OutputKind::SurveyResult, &path, &text).map(|()| Exit::AsExpected);
         }
         let (recorded, mut exit) = (self.recorded(&result.worker)?, Exit::AsExpected);
         for (question, now) in &result.answers {
@@ -196,8 +195,7 @@ impl SurveyArgs {
             results.push(result);
         }
         let path = self.out.join("index.html");
-        check_replaceable(&path, is_page)?;
-        save_and_say("Wrote  ", &path, &index_page(&results, &omitted))
+        save_and_say("Wrote  ", OutputKind::Page, &path, &index_page(&results, &omitted))
     }
 }
 

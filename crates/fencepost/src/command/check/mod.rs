@@ -6,6 +6,7 @@ mod judging;
 
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save_and_say};
+use crate::output_kind::OutputKind;
 use clap::{Args, ValueEnum};
 use fencepost_history::read::{
     DateOrder, EventOrder, FieldName, LinePattern, OpName, ReadError, ReadOptions, TimeUnit, UtcOffset, place,
@@ -106,7 +107,7 @@ fn lease(text: &str) -> Result<LeaseTerm, String> {
 }
 
 pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
-    check_writable(&[args.svg.as_deref()])?;
+    check_writable(OutputKind::Diagram, args.svg.as_deref())?;
     let mut inputs = args.files.iter().map(|file| Input::open(file)).collect::<Result<Vec<_>, _>>()?;
     let checked = judge(args, &mut inputs)?;
     if args.svg.as_deref().is_some_and(is_stdout) {
@@ -120,7 +121,7 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     }
     if let Some(path) = &args.svg {
         match diagram::svg(&checked) {
-            Some(picture) => save_and_say("Wrote  ", path, &picture)?,
+            Some(picture) => save_and_say("Wrote  ", OutputKind::Diagram, path, &picture)?,
             None => print_stderr("nothing to draw: there is no counter-example of tenures\n"),
         }
     }

@@ -1,9 +1,10 @@
 //! The files that `compare` writes beside its results: scenarios, operations and the job file.
 
 use crate::output::print_stderr;
-use crate::output_file::save;
+use crate::output_file::save_edited;
 use fencepost_job::{JobAnswer, MistakeResult, OperationEffect, Request, ServerLoss};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
+use fencepost_sweep::edited_file::with_line_ends_of;
 use fencepost_sweep::job_file::{FILE, read_text};
 use fencepost_sweep::store::StoredRow;
 use fencepost_sweep::{
@@ -30,8 +31,8 @@ pub(super) fn save_job_file(
         let path = &guard.job.path;
         let unchanged =
             |error| Refused::unreadable(path, error, "then run it again, so that it can be updated");
-        TextFile::ADVICE.read_to_edit(path).map_err(unchanged)?;
-        save(path, text)?;
+        let original = TextFile::ADVICE.read_to_edit(path).map_err(unchanged)?;
+        save_edited(path, &with_line_ends_of(&original, text))?;
         print_stderr(&format!("Updated  {}\n", result.file));
     }
     Ok(())

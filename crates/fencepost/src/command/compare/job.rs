@@ -9,6 +9,7 @@ use crate::command::shared_args::{ExecutionArgs, runtime};
 use crate::command::storage::{Folder, Storage, may_keep_unasked};
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::check_writable;
+use crate::output_kind::OutputKind;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
@@ -40,7 +41,7 @@ pub(super) fn compare(
     let watch = supervision.watch(options.threads());
     options.watch = Some(watch);
     let reports = RequestedReports::new(args.junit.as_deref(), args.format == Some(RunFormat::Github), None)?;
-    check_writable(&[args.html.as_deref()])?;
+    check_writable(OutputKind::Page, args.html.as_deref())?;
 
     let suspects = supervision.suspects();
     let folder = match suspects.is_none() && (args.out.is_some() || may_keep_unasked()) {

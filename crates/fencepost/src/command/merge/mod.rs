@@ -16,6 +16,7 @@ use fencepost_report::page::LoadedRun;
 use fencepost_report::{crowds, stored};
 use fencepost_sweep::store::{Head, merge as merge_parts, open_parts};
 use fencepost_sweep::{Exit, Refused, Summary};
+use object_store::Download;
 use std::path::PathBuf;
 
 #[derive(Debug, Args)]
@@ -48,29 +49,28 @@ pub(crate) enum MergeFormat {
 pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     let github = args.format == MergeFormat::Github;
     let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
-    let (mut folders, mut copied) = (Vec::new(), Vec::new());
-    for place in &args.parts {
-        match place.to_str().filter(|place| place.contains("://")) {
-            Some(url) => copied.push(object_store::copy_beside(url, &args.out)?),
-            None => folders.push(place.clone()),
-        }
-    }
-    folders.extend(copied.iter().cloned());
-    // Ignore errors: a leftover download is harmless.
-    let remove_downloads = || copied.iter().for_each(|folder| drop(std::fs::remove_dir_all(folder)));
+    let (urls, mut folders): (Vec<PathBuf>, Vec<PathBuf>) =
+        args.parts.iter().cloned().partition(|place| place.to_string_lossy().contains("://"));
+    let download = match urls.as_slice() {
+        [] => None,
+        [url] => Some(Download::beside(&args.out, &url.to_string_lossy())?),
+        _ => return Err(Refused::bad("`merge` takes one URL", "name the folder that contains all parts")),
+    };
+    folders.extend(download.iter().map(|download| download.folder.clone()));
+    let remove_download = || download.iter().for_each(Download::remove);
     #[cfg(feature = "full")]
     if let tries @ [_, ..] = parts::files_named(super::try_program::part::FILE, &folders).as_slice() {
-        return try_parts::merge(tries, &folders, args).inspect(|_| remove_downloads());
+        return try_parts::merge(tries, &folders, args).inspect(|_| remove_download());
     }
     if let files @ [_, ..] = parts::files_named(super::verify::results::FILE, &folders).as_slice() {
-        return verify_parts::merge(files, &folders, args).inspect(|_| remove_downloads());
+        return verify_parts::merge(files, &folders, args).inspect(|_| remove_download());
     }
     let parts = open_parts(&folders)?;
     if let Some(part) = parts.first() {
         reports.require_comparable(&Head { partition: None, ..part.head.clone() })?;
     }
     let run = merge_parts(&parts, &args.out, &CommandStart::now().token())?;
-    remove_downloads();
+    remove_download();
     let whole = run.count_runs()?;
     let finished = run.head.finished.as_ref().expect("a merged run is finished");
     let mut summary = Summary::of_stored(&whole.rows);

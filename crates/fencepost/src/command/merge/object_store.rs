@@ -7,27 +7,58 @@
 use crate::output_file::create_new_folder;
 use crate::typed_command::quoted_path;
 use fencepost_sweep::Refused;
+use std::fs;
 use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 use std::process::{Command, ExitStatus};
 
 const PROGRAM: &str = "fencepost-copy";
 
-/// Downloads the partial results at `url` into a new folder `OUT-parts` next to `out`, and returns its path.
-pub(super) fn copy_beside(url: &str, out: &Path) -> Result<PathBuf, Refused> {
-    let mut name = out.file_name().unwrap_or_default().to_owned();
-    name.push("-parts");
-    let folder = out.with_file_name(name);
-    let shown = folder.display();
-    if folder.exists() {
-        let (parts, out) = (quoted_path(&folder), quoted_path(out));
-        let help = format!("merge them: `fencepost merge {parts} --out {out}`; or delete them");
-        return Err(Refused::bad(format!("`{shown}` has parts from an earlier merge"), help));
+/// The file that lies in a download for as long as its `merge` runs. So it outlasts only a `merge` that is stopped.
+const IN_USE: &str = ".fencepost-merging";
+
+/// The folder `OUT-parts` next to the merged results. It stays if merging fails, so that missing parts can be added.
+pub(super) struct Download {
+    pub folder: PathBuf,
+}
+
+impl Download {
+    /// Downloads the partial results at `url`. It replaces only the download of a `merge` that was stopped.
+    pub fn beside(out: &Path, url: &str) -> Result<Download, Refused> {
+        let mut name = out.file_name().unwrap_or_default().to_owned();
+        name.push("-parts");
+        let folder = out.with_file_name(name);
+        let unwritable = |error| Refused::unwritable(&folder, error, "name another folder");
+        if folder.join(IN_USE).exists() {
+            fs::remove_dir_all(&folder).map_err(unwritable)?;
+        }
+        if folder.exists() {
+            let (parts, out) = (quoted_path(&folder), quoted_path(out));
+            let help = format!("merge them: `fencepost merge {parts} --out {out}`; or delete them");
+            return Err(Refused::bad(
+                format!("`{}` has parts from an earlier merge", folder.display()),
+                help,
+            ));
+        }
+        create_new_folder(&folder).map_err(unwritable)?;
+        fs::write(folder.join(IN_USE), "").map_err(unwritable)?;
+        let copy = Download { folder };
+        // Remove an incomplete download, so that it is never merged.
+        download(url, &copy.folder).inspect_err(|_| copy.remove())?;
+        Ok(copy)
     }
-    create_new_folder(&folder).map_err(|error| Refused::unwritable(&folder, error, "name another folder"))?;
-    // Remove an incomplete download, so that it is never merged.
-    download(url, &folder).inspect_err(|_| drop(std::fs::remove_dir_all(&folder)))?;
-    Ok(folder)
+
+    pub fn remove(&self) {
+        // Ignore errors: a leftover download is harmless.
+        let _ = fs::remove_dir_all(&self.folder);
+    }
+}
+
+impl Drop for Download {
+    fn drop(&mut self) {
+        // This fails if the folder has been removed.
+        let _ = fs::remove_file(self.folder.join(IN_USE));
+    }
 }
 
 fn download(url: &str, folder: &Path) -> Result<(), Refused> {

@@ -1,6 +1,7 @@
 //! Finds, reads and checks the parts of a command that stores its results in one file.
 
 use super::MergeArgs;
+use crate::output::print_stderr;
 use fencepost_report::json::{RESULT_FORMAT, read_up_to};
 use fencepost_sweep::{Partition, Refused, TextFile};
 use serde::de::DeserializeOwned;
@@ -50,6 +51,24 @@ pub(super) fn read_all<T: DeserializeOwned>(
 
 pub(super) fn differ(one: Partition, other: Partition, difference: &str) -> Refused {
     Refused::bad(format!("parts {one} and {other} differ in {difference}"), HELP)
+}
+
+/// The result of one machine.
+pub(super) trait Part {
+    fn partition(&self) -> Partition;
+    fn is_stopped(&self) -> bool;
+}
+
+/// Sorts the parts, and leaves out each stopped one that was run again to its end. Names the other stopped ones.
+pub(super) fn sort_out(parts: &mut Vec<impl Part>) {
+    let finished = Vec::from_iter(parts.iter().filter(|part| !part.is_stopped()).map(Part::partition));
+    parts.retain(|part| !part.is_stopped() || !finished.contains(&part.partition()));
+    parts.sort_by_key(Part::partition);
+    for number in parts.iter().filter(|part| part.is_stopped()).map(Part::partition) {
+        print_stderr(&format!(
+            "note: part {number} was stopped: run its command with `--partition {number}` again, and then merge again\n"
+        ));
+    }
 }
 
 /// Fails unless this sorted list has every part once.

@@ -1,18 +1,29 @@
 //! Joins the parts of a `fencepost try` that was split between machines.
 
-use super::parts::{check_numbers, differ, read_all};
+use super::parts::{Part, check_numbers, differ, read_all, sort_out};
 use super::{MergeArgs, MergeFormat};
 use crate::command::try_program::part::save;
 use crate::output::{print, print_data};
 use crate::output_file::{save_and_say, save_page};
+use crate::output_kind::OutputKind;
 use fencepost_report::program as report;
 use fencepost_report::program::parts::{TryPart, join};
 use fencepost_sweep::{Exit, OutputFolder, Partition, Refused};
 use std::path::PathBuf;
 
+impl Part for TryPart {
+    fn partition(&self) -> Partition {
+        self.partition
+    }
+
+    fn is_stopped(&self) -> bool {
+        self.exit == Exit::Stopped
+    }
+}
+
 pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) -> Result<Exit, Refused> {
     let mut parts = Vec::from_iter(read_all("try", files, folders, args)?.into_iter().map(TryPart::migrated));
-    parts.sort_by_key(|part| part.partition);
+    sort_out(&mut parts);
     check(&parts)?;
     OutputFolder::at(&args.out).create_empty()?;
 
@@ -24,7 +35,9 @@ pub(super) fn merge(files: &[PathBuf], folders: &[PathBuf], args: &MergeArgs) ->
     if args.format == MergeFormat::Github {
         print_data(&report::annotations(&whole, None));
     }
-    args.junit.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::junit(&whole)))?;
+    if let Some(path) = &args.junit {
+        save_and_say("Wrote  ", OutputKind::Junit, path, &report::junit(&whole))?;
+    }
     save_page("Wrote  ", None, Some(&args.out), || Ok(report::page(&whole)))?;
     let least = if whole.unclear.is_empty() { Exit::AsExpected } else { Exit::Unclear };
     let exit = parts.iter().fold(least, |exit, part| exit.worst(part.exit));

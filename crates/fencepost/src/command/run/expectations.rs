@@ -5,8 +5,9 @@
 //! search has ruled out.
 
 use crate::output::print_stderr;
-use crate::output_file::save;
+use crate::output_file::save_edited;
 use fencepost_scenario::{ExpectationChange, NewExpectation, Scenario};
+use fencepost_sweep::edited_file::with_line_ends_of;
 use fencepost_sweep::selection::origin::parse_file;
 use fencepost_sweep::store::{ScenarioHead, StoredProperty, StoredRow, is_safety};
 use fencepost_sweep::{Catalogue, PropertyResult, Refused, TextFile};
@@ -123,11 +124,12 @@ pub(super) fn edit_file(
     }
     let unchangeable = || Refused::bad(format!("`{table}` of `{path}` cannot be changed"), "edit it by hand");
     let changed = edit(&text).ok_or_else(unchangeable)?;
+    let changed = with_line_ends_of(&text, &changed);
     let scenario = parse_file(id, path, &changed, &vocabulary)?;
     if !is_applied(&scenario) {
         return Err(unchangeable());
     }
-    save(Path::new(path), &changed)?;
+    save_edited(Path::new(path), &changed)?;
     rows.iter_mut().for_each(|row| row.of.digest = scenario.digest);
     Ok(scenario)
 }

@@ -14,6 +14,7 @@ use super::{Outcome, select_with};
 use crate::config::with_profile;
 use crate::output::{is_stdout_closed, print, print_data, print_stderr};
 use crate::output_file::check_writable;
+use crate::output_kind::OutputKind;
 use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
@@ -85,7 +86,8 @@ fn prepare(
     let asked = StoredRequest { grid: args.grid, ask: args.ask, ..StoredRequest::of(&args.request(), seeds) };
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &supervision.began().at());
     args.monitoring.check()?;
-    check_writable(&[args.html.as_deref(), args.contention.as_deref()])?;
+    check_writable(OutputKind::Page, args.html.as_deref())?;
+    check_writable(OutputKind::Page, args.contention.as_deref())?;
     reports.require_comparable(&head)?;
     Ok(PreparedRun { args, selection, options, reports, head })
 }

@@ -24,6 +24,7 @@ pub(super) use test_setup::TestSetup;
 use super::new::TestFile;
 use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save_and_say};
+use crate::output_kind::OutputKind;
 use crate::supervisor::Supervision;
 use args::TryFormat;
 use consent::Halt;
@@ -46,6 +47,10 @@ pub(crate) fn try_program(
 ) -> Result<Exit, Refused> {
     TestFile::of(args)?;
     part::prepare(args)?;
+    check_writable(OutputKind::Page, args.html.as_deref())?;
+    check_writable(OutputKind::Junit, args.junit.as_deref())?;
+    check_writable(OutputKind::TryLog, args.log.as_deref())?;
+    args.monitoring.check()?;
     // This has to come before the first thread, which is the one that waits for Ctrl-C.
     fencepost_machine::seal::gain_rights();
     let stop = supervision.stop_on_ctrl_c();
@@ -103,8 +108,6 @@ fn run_within_limits(catalogue: &Catalogue, test: &mut TestSetup, stop: &StopFla
 /// Searches the program, and again in another way if its first runs ask for that.
 fn run(catalogue: &Catalogue, test: &TestSetup, stop: &StopFlag) -> Result<Exit, Halt> {
     let args = &test.args;
-    check_writable(&[args.html.as_deref(), args.junit.as_deref(), args.log.as_deref()])?;
-    args.monitoring.check()?;
     args.options.preset.as_deref().map(preset_limit::check_name).transpose()?;
     if let Some(source) = &test.session {
         return session::search(test, source, stop);
@@ -154,8 +157,12 @@ fn write(test: &TestSetup, program: &TryReport, stop: &StopFlag) -> Result<Exit,
             print_data(&report::annotations(program, file));
         }
     }
-    args.html.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::page(program)))?;
-    args.junit.iter().try_for_each(|path| save_and_say("Wrote  ", path, &report::junit(program)))?;
+    if let Some(path) = &args.html {
+        save_and_say("Wrote  ", OutputKind::Page, path, &report::page(program))?;
+    }
+    if let Some(path) = &args.junit {
+        save_and_say("Wrote  ", OutputKind::Junit, path, &report::junit(program))?;
+    }
     let is_typed = args.file.is_none() && !args.program.is_empty() && std::io::stderr().is_terminal();
     if let Some(file) = TestFile::of(args)? {
         print_stderr(&file.write(args, program)?);

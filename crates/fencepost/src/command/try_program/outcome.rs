@@ -7,6 +7,7 @@ use super::test_setup::shell;
 use super::{TestSetup, example, metrics, request};
 use crate::output::{print, print_stderr};
 use crate::output_file::save_and_say;
+use crate::output_kind::OutputKind;
 use crate::progress::ProgressLine;
 use crate::stopwatch::Stopwatch;
 use fencepost_model::Span;
@@ -93,7 +94,8 @@ pub(super) fn search(
         print_stderr(&format!("{} runs in {seconds:.3} s after the start\n", program.runs));
     }
     if let Some(path) = &test.args.log {
-        save_and_say("Wrote  ", path, &test.secrets.hide_in_json(&findings.log(test.args.verbose)))?;
+        let log = test.secrets.hide_in_json(&findings.log(test.args.verbose));
+        save_and_say("Wrote  ", OutputKind::TryLog, path, &log)?;
     }
     if !stop.is_raised() {
         metrics::write(test, &search, findings.runs())?;

@@ -1,8 +1,9 @@
 //! The result that `fencepost try --out` stores, and that `fencepost merge` joins.
 
 use super::{Options, TryArgs};
-use crate::output_file::{check_replaceable, check_writable, save_and_say};
-use fencepost_report::json::{Numbered, read_numbered};
+use crate::output_file::{check_writable, save_and_say};
+use crate::output_kind::OutputKind;
+use fencepost_report::json::Numbered;
 use fencepost_report::program::TryReport;
 use fencepost_report::program::parts::TryPart;
 use fencepost_sweep::{Exit, Partition, Refused};
@@ -14,19 +15,19 @@ pub(crate) const FILE: &str = "try.json";
 
 pub(crate) fn save(part: &TryPart, folder: &Path) -> Result<(), Refused> {
     let text = serde_json::to_string_pretty(&Numbered::new(part)).expect("plain data can be written as JSON");
-    save_and_say("Stored ", &folder.join(FILE), &(text + "\n"))
+    save_and_say("Stored ", OutputKind::TryResult, &folder.join(FILE), &(text + "\n"))
 }
 
 /// Creates the folder of `--out`. Removes an earlier result, which could be mistaken for that of this search.
 pub(super) fn prepare(args: &TryArgs) -> Result<(), Refused> {
     let Some(folder) = &args.out else { return Ok(()) };
     let file = folder.join(FILE);
-    check_replaceable(&file, |text| read_numbered::<TryPart>(text).is_ok())?;
-    match fs::create_dir_all(folder).and_then(|()| fs::remove_file(&file)) {
-        Err(error) if error.kind() != ErrorKind::NotFound => {
-            Err(Refused::unwritable(folder, error, "name another folder"))
-        }
-        _ => check_writable(&[Some(&file)]),
+    let unwritable = |error| Refused::unwritable(folder, error, "name another folder");
+    fs::create_dir_all(folder).map_err(unwritable)?;
+    check_writable(OutputKind::TryResult, Some(&file))?;
+    match fs::remove_file(&file) {
+        Err(error) if error.kind() != ErrorKind::NotFound => Err(unwritable(error)),
+        _ => Ok(()),
     }
 }
 

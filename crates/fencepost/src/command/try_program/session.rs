@@ -7,6 +7,7 @@ use super::test_setup::shell;
 use super::{TestSetup, outcome};
 use crate::output::{print, print_stderr};
 use crate::output_file::save_and_say;
+use crate::output_kind::OutputKind;
 use crate::stopwatch::Stopwatch;
 use fencepost_inputs::request;
 use fencepost_report::program::facts::Setting;
@@ -92,7 +93,8 @@ pub(super) fn search(test: &TestSetup, source: &Source, stop: &StopFlag) -> Resu
         print_stderr(&format!("{watch}\n"));
     }
     if let Some((path, findings)) = test.args.log.as_ref().zip(findings) {
-        save_and_say("Wrote  ", path, &test.secrets.hide_in_json(&findings.log(test.args.verbose)))?;
+        let log = test.secrets.hide_in_json(&findings.log(test.args.verbose));
+        save_and_say("Wrote  ", OutputKind::TryLog, path, &log)?;
     }
     Ok(super::write(test, &program, stop)?)
 }

@@ -8,6 +8,7 @@ use super::shared_args::{ExecutionArgs, JobArgs, runtime};
 use super::{Outcome, index};
 use crate::output::print_stderr;
 use crate::output_file::check_writable;
+use crate::output_kind::OutputKind;
 use crate::progress::Progress;
 use crate::scheduler::PartitionArg;
 use crate::stopwatch::{Stopwatch, seconds};
@@ -18,7 +19,7 @@ use fencepost_model::Span;
 use fencepost_model::number_text::counted;
 use fencepost_report::sentence;
 use fencepost_report::verify::LockAnswer;
-use fencepost_sweep::{Catalogue, Exit, OutputFolder, Refused, ReplayError, StopFlag};
+use fencepost_sweep::{Catalogue, Exit, Partition, Refused, ReplayError, StopFlag};
 use fencepost_verify::{Effort, SearchLimits, Subject, Tally, Verifier};
 use results::{Outputs, Verification};
 use std::collections::BTreeSet;
@@ -83,23 +84,34 @@ pub(crate) fn verify(catalogue: &Catalogue, args: &VerifyArgs, supervision: &Sup
         html: args.html.as_deref(),
         out: args.out.as_deref(),
     };
-    outputs.out.map(|out| OutputFolder::at(out).create_empty()).transpose()?;
-    check_writable(&[outputs.junit, outputs.html])?;
-    let (stop, mut answers) = (supervision.stop_on_ctrl_c(), Vec::new());
-    for subject in &subjects {
-        let answer = match stop.is_raised() {
-            true => LockAnswer::of(subject, &Tally::default(), &[], &[]),
-            false => answer(&Verifier::new(catalogue, subject, runtime), args, limits, &stop)
-                .map_err(ReplayError::Internal)?,
-        };
-        answers.push(LockAnswer { partition, stopped: stop.is_raised(), ..answer });
+    let mut verification = before_any_run(args, &subjects, partition);
+    outputs.out.map(|out| verification.prepare_folder(out)).transpose()?;
+    check_writable(OutputKind::Junit, outputs.junit)?;
+    check_writable(OutputKind::Page, outputs.html)?;
+    let stop = supervision.stop_on_ctrl_c();
+    for (subject, result) in subjects.iter().zip(&mut verification.answers) {
+        if stop.is_raised() {
+            break;
+        }
+        let verifier = Verifier::new(catalogue, subject, runtime);
+        let found = answer(&verifier, args, limits, &stop).map_err(ReplayError::Internal)?;
+        *result = LockAnswer { partition, stopped: stop.is_raised(), ..found };
     }
     // A process that only looks for the run that ended its predecessor leaves the results to the next one.
     if supervision.suspects().is_some() {
         return Ok(Exit::AsExpected);
     }
-    let effort = args.time.map_or(args.effort.to_string(), |time| time.to_string());
-    Ok(Verification { version: env!("CARGO_PKG_VERSION").to_owned(), effort, answers }.publish(&outputs)?)
+    Ok(verification.publish(&outputs)?)
+}
+
+/// The results of a command that is stopped at once.
+fn before_any_run(args: &VerifyArgs, subjects: &[Subject], partition: Option<Partition>) -> Verification {
+    let without_runs = subjects.iter().map(|subject| LockAnswer::of(subject, &Tally::default(), &[], &[]));
+    Verification {
+        version: env!("CARGO_PKG_VERSION").to_owned(),
+        effort: args.time.map_or(args.effort.to_string(), |time| time.to_string()),
+        answers: without_runs.map(|answer| LockAnswer { partition, stopped: true, ..answer }).collect(),
+    }
 }
 
 /// Finds the locks, each once. Without a name, they are the user's own.

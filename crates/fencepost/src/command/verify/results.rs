@@ -5,8 +5,10 @@ use crate::command::run::args::RunFormat;
 use crate::numbered_file::{free_name, save_finding, save_working_file};
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{save, save_page};
+use crate::output_kind::OutputKind;
+use fencepost_report::json::read_up_to;
 use fencepost_report::verify::{self as report, LockAnswer, PromiseReport};
-use fencepost_sweep::{Exit, OutputFolder, REGRESSIONS, Refused, SCENARIO_FOLDER};
+use fencepost_sweep::{Exit, OutputFolder, Partition, REGRESSIONS, Refused, SCENARIO_FOLDER, TextFile};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -32,6 +34,43 @@ pub(crate) struct Outputs<'a> {
 }
 
 impl Verification {
+    pub fn partition(&self) -> Partition {
+        let named = self.answers.first().and_then(|answer| answer.partition);
+        named.unwrap_or(Partition { part: 1, of: 1 })
+    }
+
+    pub fn is_stopped(&self) -> bool {
+        self.answers.iter().any(|answer| answer.stopped)
+    }
+
+    /// What the two commands differ in, apart from their partitions; `None` if they ask the same.
+    pub fn difference(&self, other: &Verification) -> Option<&'static str> {
+        if self.version != other.version {
+            Some("the version of fencepost")
+        } else if self.effort != other.effort {
+            Some("`--effort` or `--for`")
+        } else if self.locks().ne(other.locks()) {
+            Some("their locks")
+        } else {
+            None
+        }
+    }
+
+    fn locks(&self) -> impl Iterator<Item = [&String; 2]> {
+        self.answers.iter().map(|answer| [&answer.variant, &answer.settings])
+    }
+
+    /// Creates the folder for the results. It has to be empty, unless the same command was stopped in it. The results
+    /// of that attempt then stay until [`publish`](Self::publish) replaces them, and its findings stay for good.
+    pub fn prepare_folder(&self, out: &Path) -> Result<(), Refused> {
+        let folder = OutputFolder::at(out);
+        let text = TextFile::RESULTS.read(folder.path(FILE)).unwrap_or_default();
+        let is_stopped_attempt = read_up_to::<Verification>(FORMAT, &text).is_ok_and(|found| {
+            found.is_stopped() && found.partition() == self.partition() && found.difference(self).is_none()
+        });
+        if is_stopped_attempt && folder.owns(FILE) { Ok(()) } else { folder.create_empty() }
+    }
+
     pub fn publish(mut self, outputs: &Outputs<'_>) -> Result<Exit, Refused> {
         let folder = outputs.out.unwrap_or(Path::new(SCENARIO_FOLDER)).join(REGRESSIONS);
         let mut taken = BTreeSet::new();
@@ -57,7 +96,7 @@ impl Verification {
             stored["format"] = FORMAT.into();
             OutputFolder::at(out).write(FILE, stored.to_string().as_bytes())?;
         }
-        outputs.junit.map(|path| save(path, &report::junit(&self.answers))).transpose()?;
+        outputs.junit.map(|path| save(OutputKind::Junit, path, &report::junit(&self.answers))).transpose()?;
         save_page("Page      ", outputs.html, outputs.out, || Ok(report::page(&self.answers)))?;
         Ok(self.answers.iter().map(LockAnswer::exit).fold(Exit::AsExpected, Exit::worst))
     }
