@@ -2,15 +2,25 @@
 
 use super::Break;
 use super::fields;
-use super::release::Release;
-use crate::support::{BINARY, CommandOutput};
+use super::job_files::JobCheck;
+use super::release::{Release, files_in};
+use crate::support::{BINARY, CommandOutput, TempProject};
 use serde::Deserialize;
 use std::collections::BTreeMap;
+use std::fs;
 
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
-struct CheckList {
+pub struct CheckList {
     check: Vec<Check>,
+    #[serde(default)]
+    pub job: Vec<JobCheck>,
+}
+
+impl CheckList {
+    pub fn of(release: &Release) -> CheckList {
+        toml::from_str(&release.read("checks.toml")).expect("checks.toml is valid")
+    }
 }
 
 #[derive(Deserialize)]
@@ -37,13 +47,23 @@ struct Check {
 
 /// Runs either the checks that start other programs, or the rest.
 pub fn breaks(release: &Release, with_programs: bool) -> Vec<Break> {
-    let list: CheckList = toml::from_str(&release.read("checks.toml")).expect("checks.toml is valid");
+    let list = CheckList::of(release);
     let starts_programs = |check: &Check| check.run.starts_with("try ") || check.run == "new workflow";
+    // Copying the files is faster than unpacking them for each check.
+    let files = release.project();
     list.check
         .iter()
         .filter(|check| starts_programs(check) == with_programs)
-        .flat_map(|check| check.breaks(release))
+        .flat_map(|check| check.breaks(release, &copy_of(&files)))
         .collect()
+}
+
+fn copy_of(original: &TempProject) -> TempProject {
+    let copy = TempProject::new();
+    for file in files_in(original.folder.path()) {
+        copy.write(&file, fs::read(original.path(&file)).unwrap());
+    }
+    copy
 }
 
 impl Check {
@@ -61,8 +81,7 @@ impl Check {
         }
     }
 
-    fn breaks(&self, release: &Release) -> Vec<Break> {
-        let project = release.project();
+    fn breaks(&self, release: &Release, project: &TempProject) -> Vec<Break> {
         self.copy.iter().for_each(|(source, target)| project.write(target, project.read(source)));
         let output = CommandOutput::of(project.command("").args(self.arguments()));
         let text = format!("{}{}", output.stdout, output.stderr);

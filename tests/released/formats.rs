@@ -30,9 +30,11 @@ fn parts_of_different_formats_are_not_merged() {
 
 #[test]
 fn a_log_of_try_is_judged_again() {
-    let log = Release { name: "93d2a312" }.project().read("try-log.json");
-    let searched = fencepost_try::saved::SavedRuns::from_json(&log).unwrap().judge().unwrap();
-    assert!(searched.found.iter().any(|found| found.fails));
+    for name in ["93d2a312", "2cbe69e3"] {
+        let log = Release { name }.project().read("try-log.json");
+        let searched = fencepost_try::saved::SavedRuns::from_json(&log).unwrap().judge().unwrap();
+        assert!(searched.found.iter().any(|found| found.fails), "{name}");
+    }
 }
 
 fn project() -> TempProject {

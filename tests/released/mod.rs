@@ -6,8 +6,9 @@ mod fields;
 mod formats;
 #[rustfmt::skip]
 #[allow(dead_code, unused_imports, reason = "it only has to compile")]
-#[path = "7fbee4da/guides.rs"]
+#[path = "2cbe69e3/guides.rs"]
 mod guides;
+mod job_files;
 mod old_files;
 mod programs;
 mod release;
@@ -47,6 +48,12 @@ fn released_files_and_json_fields_still_work() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
+fn released_job_files_keep_their_values_and_verdicts() {
+    guard(&Release::all(), job_files::breaks);
+}
+
+#[test]
 #[ignore = "needs tracing, git, redis-server"]
 fn released_commands_that_start_programs_still_work() {
     guard(&Release::all(), |release| checks::breaks(release, true));
@@ -81,6 +88,9 @@ fn removed_commands_flags_and_values_are_noticed() {
     assert_eq!(found, removed);
 }
 
+/// The job files among the shipped scenarios, which name them as their `lock-list`.
+const LOCK_LISTS: [&str; 1] = ["scenarios/team/designs.toml"];
+
 /// Each scenario that a release shipped is loaded as a user's own file. The filter selects no variant, so a
 /// file that loads gives exit code 4.
 #[test]
@@ -93,7 +103,14 @@ fn released_scenarios_load() {
         let files = release::files_in(project.folder.path());
         assert!(files.len() > 100, "{} has only {} scenarios", release.name, files.len());
         let new = Vec::from_iter(files.into_iter().filter(|file| seen.insert(project.read(file))));
-        new.chunks(20).flat_map(|files| refused_scenarios(&project, files)).collect()
+        let (jobs, scenarios): (Vec<_>, Vec<_>) =
+            new.into_iter().partition(|file| LOCK_LISTS.contains(&file.as_str()));
+        let refused_jobs = jobs.iter().filter_map(|file| job_files::refusal(&project, file));
+        scenarios
+            .chunks(20)
+            .flat_map(|files| refused_scenarios(&project, files))
+            .chain(refused_jobs)
+            .collect()
     });
 }
 
@@ -121,8 +138,8 @@ fn a_scenario_that_does_not_load_is_noticed_among_others() {
 
 #[test]
 #[ignore = "needs the gate"]
-fn the_released_lock_project_compiles() {
-    guard(&[PROMISED], programs::breaks_of_lock_project);
+fn the_released_lock_projects_compile() {
+    guard(&[PROMISED], programs::breaks_of_lock_projects);
 }
 
 #[test]

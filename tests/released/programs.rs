@@ -4,8 +4,12 @@ use super::Break;
 use super::release::{Release, unpack};
 use crate::support::{CommandOutput, ROOT, TempProject, cargo_without_madsim, type_errors};
 
-/// Both templates of `new lock`, the two locks that `own-service.md` links, and both example services.
-const PROGRAMS: [&str; 5] = ["frozen-redis", "frozen-quorum", "frozen-services", "multi-paxos", "openraft"];
+/// The three templates of `new lock`, the two locks that `own-lock.md` links, and both example services.
+const PROGRAMS: [&str; 6] =
+    ["frozen-redis", "frozen-store", "frozen-quorum", "frozen-services", "multi-paxos", "openraft"];
+
+/// The templates that need no other crate than `fencepost`, so that they can be checked without cargo.
+const LOCK_PROJECTS: [&str; 2] = ["frozen-redis", "frozen-store"];
 
 fn unpacked(release: &Release) -> TempProject {
     let project = TempProject::new();
@@ -17,9 +21,14 @@ fn unpacked(release: &Release) -> TempProject {
     project
 }
 
-pub fn breaks_of_lock_project(release: &Release) -> Vec<Break> {
-    let errors = type_errors(&unpacked(release).path(PROGRAMS[0]));
-    errors.into_iter().map(|errors| Break::new(PROGRAMS[0], errors)).collect()
+pub fn breaks_of_lock_projects(release: &Release) -> Vec<Break> {
+    let project = unpacked(release);
+    let mut breaks = Vec::new();
+    for program in LOCK_PROJECTS {
+        let errors = type_errors(&project.path(program));
+        breaks.extend(errors.map(|errors| Break::new(program, errors)));
+    }
+    breaks
 }
 
 /// Checks each program with cargo, and without madsim. That leaves out the benchmark of `openraft`, which calls madsim.

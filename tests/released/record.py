@@ -2,7 +2,7 @@
 """Records the interface of a release: `record.py BINARY CHECKOUT FOLDER`.
 
 Writes FOLDER/command-line.txt, and the JSON output of every check in FOLDER/checks.toml that has `fields`.
-Needs Python 3.11. release.rs describes the other steps of adding a release.
+release.rs describes the other steps of adding a release.
 """
 
 import os
@@ -12,7 +12,9 @@ import subprocess
 import sys
 import tempfile
 import tomllib
+from collections.abc import Iterator
 from pathlib import Path
+from typing import Any
 
 BINARY, CHECKOUT, RELEASE = (Path(argument).resolve() for argument in sys.argv[1:])
 ENVIRONMENT = {**os.environ, "FENCEPOST_COMMAND": "fencepost", "NO_COLOR": "1"}
@@ -24,15 +26,15 @@ VALUES = ["2", "2s", "1/2", "w1:9:31s", "w1:9", "w1:9:kill", "pause.hold", "paus
           "(?<who>.+):(?<acquired>got):(?<lock>.+)"]
 
 
-def run(words, folder=RELEASE):
+def run(words: list[str], folder: Path | str = RELEASE) -> subprocess.CompletedProcess[str]:
     return subprocess.run([BINARY, *words], cwd=folder, env=ENVIRONMENT, capture_output=True, text=True)
 
 
-def accepts(line):
+def accepts(line: str) -> bool:
     return run([*line.split(), "--help"]).returncode == 0
 
 
-def entries(command):
+def entries(command: str) -> Iterator[tuple[list[str], bool, list[str]]]:
     """Yields each argument and flag in the help: its names, whether it takes a value, and its values."""
     for entry in re.split(r"\n(?= {2,6}[-<\[])", run([command, "--help"]).stdout)[1:]:
         text = " ".join(entry.split())
@@ -43,7 +45,7 @@ def entries(command):
         yield names, bool(flag and flag[3]), listed[1].split(", ") if listed else described
 
 
-def command_lines():
+def command_lines() -> Iterator[str]:
     words = re.findall(r"[a-z]+", run(["--help"]).stdout)
     yield from ["-h", "-V", "--version"]
     for command in filter(accepts, dict.fromkeys(words + HIDDEN)):
@@ -60,16 +62,17 @@ def command_lines():
                     yield f"{command} {name}"
 
 
-def documented_commands():
+def documented_commands() -> Iterator[str]:
     """Yields the commands of the manual, without what they pass to another program. Placeholders rule some out."""
-    for page in sorted([CHECKOUT / "README.md", *CHECKOUT.glob("docs/*.md")]):
+    for page in sorted([*CHECKOUT.glob("README.md"), *CHECKOUT.glob("docs/*.md"), *CHECKOUT.glob("real/README.md"),
+                        *CHECKOUT.glob("real/docs/*.md")]):
         for command in re.findall(r"(?m)(?:^|^\$ |`)fencepost ([^`#|>\n]+)", page.read_text()):
             line = " ".join(command.split(" -- ")[0].split())
             if re.fullmatch(r"[\w ./@=:,*-]+", line) and accepts(line):
                 yield line
 
 
-def record_output(check):
+def record_output(check: dict[str, Any]) -> None:
     with tempfile.TemporaryDirectory() as folder:
         shutil.copytree(RELEASE / "files", folder, dirs_exist_ok=True)
         for archive in Path(folder).glob("*.tar.gz"):

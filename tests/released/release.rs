@@ -4,8 +4,9 @@
 //!
 //! 1. Create a folder with the name of its commit, and add that to `RELEASES`.
 //! 2. Write one file of each kind into `files/` with the released binary. Pack folders as `.tar.gz`: the tests
-//!    unpack them.
-//! 3. Open each of them with a check in `checks.toml`.
+//!    unpack them. Use relative paths, and start the binary as `fencepost`, so that no file names your machine.
+//! 3. Open each of them with a `[[check]]` in `checks.toml`, and each job file with a `[[job]]`. Run `compare` on a
+//!    job file only if its format is new.
 //! 4. Pack the `.toml` files of `scenarios/` as `scenarios.tar.gz`.
 //!
 //! If the promise about programs moves to that release, also change `PROMISED`, and move these parts there:
@@ -20,12 +21,13 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 /// The commit of each release, oldest first.
-const RELEASES: [&str; 9] = [
-    "db900f8", "a7ac828d", "00210ff7", "e31ba632", "93d2a312", "f9526dda", "aaf5b78b", "99719a0e", "7fbee4da",
+const RELEASES: [&str; 10] = [
+    "db900f8", "a7ac828d", "00210ff7", "e31ba632", "93d2a312", "f9526dda", "aaf5b78b", "99719a0e",
+    "7fbee4da", "2cbe69e3",
 ];
 
 /// The release whose manual programs may rely on.
-pub const PROMISED: Release = Release { name: "7fbee4da" };
+pub const PROMISED: Release = Release { name: "2cbe69e3" };
 
 pub struct Release {
     pub name: &'static str,

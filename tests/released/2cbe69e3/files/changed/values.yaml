@@ -1,0 +1,2 @@
+export:
+  ttl: 4

@@ -1,0 +1,2 @@
+lock:
+  lease: 3s

@@ -1,0 +1,2 @@
+lock:
+  lease: 6s
