@@ -26,6 +26,7 @@ fn an_acquire_costs_the_messages_of_its_algorithm() {
 
 /// Raft's followers start an election after 0.5 to 1 s, and a client waits 1 s for a silent server.
 #[test]
+#[ignore = "needs the gate"]
 fn only_a_lock_on_several_servers_outlasts_the_loss_of_one() {
     let stop = StopFlag::new();
     let loss = |lock| ServerLoss::of(what_if(&stop), &usual(lock)).unwrap();
@@ -45,6 +46,7 @@ fn a_rare_slow_recovery_does_not_set_the_time_of_a_lost_server() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn raft_is_as_careful_with_a_slow_grant_as_redis() {
     let stop = StopFlag::new();
     let mut raft = row("raft", job("10s", "1500ms"));

@@ -16,6 +16,7 @@ fn message(name: &str, content: impl AsRef<[u8]>, keys: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn files_as_people_save_them_give_the_same_value() {
     let key = "key = 'lock.lease'";
     for (name, text, keys) in [

@@ -102,6 +102,7 @@ fn a_margin_that_the_lease_does_not_set_gets_its_own_setting() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn mixed_faults_object_to_a_check_of_writes_alone() {
     let what_if = WhatIf { catalogue: &CATALOGUE, runtime: Runtime::best(), stop: &StopFlag::new() };
     let row = |lock| JobRow::named(Job::default(), lock);

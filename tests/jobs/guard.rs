@@ -48,6 +48,7 @@ fn of_several_changes_only_the_cause_is_blamed_and_the_named_lease_restores_the_
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_longer_outage_fails_only_beyond_the_limit_and_an_improvement_never_does() {
     let project = guarded("lock = 'coordinator'\n[job]\nlease = '3s'\nwork = '1s'\n[floor]\noutage = '8s'\n");
     edit(&project, FILE, "lease = '3s'", "lease = '6s'");
@@ -58,6 +59,7 @@ fn a_longer_outage_fails_only_beyond_the_limit_and_an_improvement_never_does() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn measurements_stand_beside_the_margins_and_no_floor_goes_unchecked() {
     let project = TempProject::new();
     let job =

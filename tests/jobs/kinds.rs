@@ -1,14 +1,16 @@
 //! The kinds of job: their margins against arithmetic, their fixes, and their guards.
 
-use super::{edit, event};
-use crate::support::job::{job, margin, rows, safe_seconds, what_if};
+use super::edit;
+use crate::support::job::{headline, job, margin, request_of_file, rows, safe_seconds, what_if};
 use crate::support::{CATALOGUE, TempProject};
 use fencepost::StopFlag;
+use fencepost_explore::grid::Outage;
 use fencepost_job::JobScenario::{self, ClientsSkewed, HolderCutOff, HolderDies, HolderPauses};
 use fencepost_job::{Fix, JobKind, JobRow, MistakeResult, Request, Tolerated};
 use fencepost_model::Span;
 use fencepost_scenario::{Job, Mistake};
 use fencepost_sweep::Harm;
+use std::path::Path;
 
 /// The lease is 6 s, and the work takes 150 ms to 1 s. The named lock comes first.
 fn with_fixes(lock: &str, workload: &'static str) -> Vec<JobRow> {
@@ -38,6 +40,7 @@ fn assert_just_below(found: Option<f64>, expected: f64) {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn repeatable_work_is_doubled_by_a_pause_of_the_lease_minus_the_work() {
     let all = with_fixes("redis", "repeatable");
     assert_eq!(all.len(), 1, "it needs no fix");
@@ -180,19 +183,15 @@ fn each_mistake_does_harm_without_a_fault_and_its_cure_does_none() {
 #[test]
 #[ignore = "needs the gate"]
 fn a_stated_mistake_or_an_endless_outage_comes_before_other_advice() {
-    for (keys, headline) in [
+    for (keys, expected) in [
         ("mistake = 'read-before-lock'", "Read the data afresh"),
         ("commit = 'after-release'", "Commit before you release"),
         ("settings.expiry = false", "Keep redis, give the lock an expiry, and add a version check"),
         ("settings.expiry = false\nworkload = 'repeatable'", "Keep redis, and give the lock an expiry"),
         ("workload = 'repeatable'", "Keep redis as it is"),
     ] {
-        let project = TempProject::new();
-        project.write("lock.toml", format!("lock = 'redis'\n{keys}\njob.work = '1s'"));
-        let output = project.run("compare lock.toml --format json");
-        output.expect(0, &[]);
-        let answer = event(&output, "answer");
-        assert!(answer["headline"].as_str().unwrap().starts_with(headline), "{keys}: {}", answer["headline"]);
+        let found = headline(&format!("lock = 'redis'\n{keys}\njob.work = '1s'"));
+        assert!(found.starts_with(expected), "{keys}: {found}");
     }
     let project = TempProject::new();
     project.write(
@@ -204,51 +203,67 @@ fn a_stated_mistake_or_an_endless_outage_comes_before_other_advice() {
 
 #[test]
 #[ignore = "needs the gate"]
-fn a_fix_with_a_condition_comes_with_its_alternative_and_the_code_of_both() {
-    for (workload, condition, functions) in [
-        ("steps", "If all writes go to one database", ["def transfer(", "def do_steps("]),
-        (
-            "queue",
-            "If the service takes an idempotency key",
-            ["def charge_order(", "def charge_at_most_once("],
-        ),
-    ] {
-        let project = TempProject::new();
-        let output =
-            project.run(&format!("compare redis --lease 3s --workload {workload} --out job --format json"));
-        let headline = event(&output, "answer")["headline"].to_string();
-        assert!(headline.contains(condition) && headline.contains(". Otherwise, "), "{headline}");
-        let page = project.read("job/index.html");
-        assert!(functions.iter().all(|it| page.contains(it)), "{workload}");
-    }
+fn a_queue_gets_the_fixes_of_a_call() {
+    let found = headline("lock = 'redis'\nworkload = 'queue'\njob.lease = '3s'");
+    assert!(
+        found.contains("If the service takes an idempotency key") && found.contains(". Otherwise, "),
+        "{found}"
+    );
+}
+
+/// The lock of a job file. Fails unless its table has this scenario.
+fn row_of_file(keys: &str, scenario: JobScenario) -> JobRow {
+    let request = request_of_file(&format!("lock = 'redis'\n{keys}\n"));
+    let selection = request.selection(&CATALOGUE, Path::new("")).unwrap();
+    assert!(selection.scenarios.iter().any(|it| it.scenario.id == scenario.word()), "{keys}");
+    request.rows[0].clone()
 }
 
 #[test]
 #[ignore = "needs the gate"]
-fn the_guard_of_each_kind_fails_when_its_fix_is_removed() {
-    let times = "job = { lease = '3s', work = '500ms' }";
-    for (keys, fix, without_it) in [
-        ("workload = 'repeatable'\njob.work = '500ms'", "settings.expiry = true", "settings.expiry = false"),
-        (&format!("workload = 'create'\n{times}"), "gate = 'once-per-key'", ""),
+fn the_deciding_cell_of_each_kind_gets_worse_when_its_fix_is_removed() {
+    for (keys, fix, without_it, scenario) in [
+        ("workload = 'create'", "gate = 'once-per-key'", "", HolderPauses),
+        ("workload = 'transfer-with-id'\ngate = 'once-per-key'", "commit = 'before-release'", "", HolderDies),
+        ("gate = 'once-per-key'", "workload = 'resumable-steps'", "workload = 'steps'", HolderDies),
+        ("workload = 'claim-call-record'\ngate = 'if-version'", "provider = 'once-per-key'", "", HolderDies),
         (
-            &format!("workload = 'transfer-with-id'\ngate = 'once-per-key'\n{times}"),
-            "commit = 'before-release'",
-            "",
-        ),
-        (&format!("gate = 'once-per-key'\n{times}"), "workload = 'resumable-steps'", "workload = 'steps'"),
-        (
-            &format!("workload = 'claim-call-record'\ngate = 'if-version'\n{times}"),
-            "provider = 'once-per-key'",
-            "",
-        ),
-        (
-            &format!("provider = 'once-per-key'\ngate = 'if-version'\n{times}"),
+            "provider = 'once-per-key'\ngate = 'if-version'",
             "workload = 'claim-call-record'",
             "workload = 'call'",
+            HolderDies,
         ),
-        (&format!("gate = 'if-version'\n{times}"), "workload = 'claim-first'", "workload = 'call'"),
-        (&format!("workload = 'tick'\n{times}"), "gate = 'once-per-key'", ""),
-        ("workload = 'leader'\njob = { lease = '3s', renew = '1s' }", "gate = 'if-version'", ""),
+        ("gate = 'if-version'", "workload = 'claim-first'", "workload = 'call'", HolderDies),
+        ("workload = 'tick'", "gate = 'once-per-key'", "", ClientsSkewed),
+        ("workload = 'leader'\njob.renew = '1s'", "gate = 'if-version'", "", HolderPauses),
+    ] {
+        let work = if keys.contains("leader") { "" } else { "job.work = '500ms'" };
+        let [with, without] = [fix, without_it].map(|line| {
+            let row = row_of_file(&format!("{keys}\n{line}\njob.lease = '3s'\n{work}"), scenario);
+            tolerated(&row, scenario, Harm::Data)
+        });
+        assert_eq!(with, Tolerated::All, "{keys}\n{fix}");
+        assert!(without.is_below(&with, Span::from_secs(6)), "{keys}\n{without_it}: {without:?}");
+    }
+}
+
+#[test]
+fn the_outage_of_repeatable_work_has_no_end_when_its_expiry_is_removed() {
+    let [with, without] = [true, false].map(|expiry| {
+        let keys = format!("workload = 'repeatable'\njob.work = '500ms'\nsettings.expiry = {expiry}");
+        what_if(&StopFlag::new()).outage(&row_of_file(&keys, HolderDies), HolderDies)
+    });
+    assert!(matches!(with, Some(Outage::Lasts(_))), "{with:?}");
+    assert_eq!(without, Some(Outage::Endless));
+}
+
+/// One floor is a margin, and the other an outage.
+#[test]
+#[ignore = "needs the gate"]
+fn the_guard_fails_when_a_fix_is_removed() {
+    for (keys, fix, without_it) in [
+        ("workload = 'create'\njob = { lease = '3s', work = '500ms' }", "gate = 'once-per-key'", ""),
+        ("workload = 'repeatable'\njob.work = '500ms'", "settings.expiry = true", "settings.expiry = false"),
     ] {
         let project = TempProject::new();
         project.write("lock.toml", format!("lock = 'redis'\n{fix}\n{keys}\n"));

@@ -1,12 +1,9 @@
 //! The table that a terminal shows while `compare` runs.
 
+use crate::support::job::{job, store_answer};
 use crate::support::{CATALOGUE, INDEX, TempProject};
-use fencepost::{StopFlag, SweepOptions};
-use fencepost_job::{JobEvent, Request, Wanted, Workbench, answer, named_variants};
-use fencepost_report::StoredTextRenderer;
+use fencepost_job::{JobEvent, Request, Wanted, named_variants};
 use fencepost_report::page::table_so_far;
-use fencepost_sweep::RunRequest;
-use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredRequest};
 use std::collections::BTreeMap;
 use std::sync::Mutex;
 
@@ -14,29 +11,7 @@ use std::sync::Mutex;
 fn tables(locks: &[&str]) -> Vec<String> {
     let project = TempProject::new();
     let locks = named_variants(&CATALOGUE, &INDEX, locks).unwrap();
-    let request = Request::of_locks(&CATALOGUE, &locks, crate::support::job::job("2s", "300ms")).unwrap();
-    let selection = request.selection(&CATALOGUE, &project.path("job/scenarios")).unwrap();
-    let options = SweepOptions::default();
-    let asked = StoredRequest { grid: true, ..StoredRequest::of(&RunRequest::of(&["job"]), None) };
-    let head = Head::of(&CATALOGUE, &selection, asked, None, options.runtime, "2026-11-20T00:00:00Z");
-    let store = Store::create(
-        &project.path("job"),
-        head,
-        "test",
-        MeasurementScope::All,
-        Box::new(StoredTextRenderer),
-    )
-    .unwrap();
-    let stop = StopFlag::new();
-    let bench = Workbench {
-        catalogue: &CATALOGUE,
-        selection: &selection,
-        options,
-        monitor: None,
-        fatal_plans: &[],
-        stop: &stop,
-        store: &store,
-    };
+    let request = Request::of_locks(&CATALOGUE, &locks, job("2s", "300ms")).unwrap();
     let shown = Mutex::new(Vec::new());
     let show = |event: JobEvent<'_>| {
         if let JobEvent::Cells(so_far) = event {
@@ -45,7 +20,7 @@ fn tables(locks: &[&str]) -> Vec<String> {
             shown.lock().unwrap().push(text);
         }
     };
-    answer(&request, Wanted::Table, bench, &show).unwrap();
+    store_answer(&request, Wanted::Table, &project.path("job"), &show);
     shown.into_inner().unwrap()
 }
 

@@ -1,7 +1,7 @@
 //! The job reaches every stage of its answer, and a caller gets only the stages that it asks for.
 
 use super::event;
-use crate::support::job::{job, margin, row, what_if};
+use crate::support::job::{headline, job, margin, row, what_if};
 use crate::support::{CATALOGUE, TempProject};
 use fencepost::StopFlag;
 use fencepost_job::{JobRow, JobScenario, MixedFaults};
@@ -11,21 +11,19 @@ use fencepost_scenario::Job;
 #[test]
 #[ignore = "needs the gate"]
 fn a_recommendation_fits_the_workload_that_was_run() {
-    let run = |workload: &str| {
-        let project = TempProject::new();
-        project.write(
-            "lock.toml",
-            format!(
-                "lock = 'coordinator'\nworkload = '{workload}'\njob = {{ lease = '2s', work = '100ms' }}"
-            ),
+    for (workload, expected) in [
+        (
+            "transfer",
+            "Keep coordinator. If all writes go to one database, make all writes in one transaction",
+        ),
+        ("register", "Keep coordinator, and check its fencing token"),
+    ] {
+        let file = format!(
+            "lock = 'coordinator'\nworkload = '{workload}'\njob = {{ lease = '2s', work = '100ms' }}"
         );
-        project.run("compare lock.toml")
-    };
-    run("transfer").expect(
-        0,
-        &["Keep coordinator. If all writes go to one database, make all writes in one transaction"],
-    );
-    run("register").expect(0, &["Keep coordinator, and check its fencing token"]);
+        let found = headline(&file);
+        assert!(found.starts_with(expected), "{workload}: {found}");
+    }
 }
 
 #[test]

@@ -108,17 +108,37 @@ fn listed_places_count_for_a_value_in_source_code() {
     }
 }
 
+/// Both checks start from one baseline, because each `compare` takes seconds.
 #[test]
 #[ignore = "needs the gate"]
-fn a_shorter_lease_in_a_profile_fails_at_its_line_and_sets_the_floors() {
+fn the_guard_follows_the_application() {
     let project = project();
     project.run("compare lock.toml --out before").expect(0, &["Passed"]);
+    assert_a_change_that_stops_following_gets_a_warning(&project);
+    assert_a_shorter_lease_in_a_profile_fails_at_its_line_and_sets_the_floors(&project);
+}
+
+fn assert_a_change_that_stops_following_gets_a_warning(project: &TempProject) {
+    let original = project.read(FILE);
+    for (now, warning) in [
+        ("'3s'", "no longer reads `job.lease`"),
+        ("{ from = 'app.yml', key = 'export.leaseTime', overrides = [] }", "overrides = []"),
+    ] {
+        project.write(FILE, original.replace(REFERENCE, now));
+        let text = project.run("compare lock.toml --against before --format github").expect(0, &[]);
+        let [found] = annotations(&text, "warning")[..] else { panic!("{text}") };
+        assert!(found.contains(warning), "{found}");
+    }
+    project.write(FILE, original);
+}
+
+fn assert_a_shorter_lease_in_a_profile_fails_at_its_line_and_sets_the_floors(project: &TempProject) {
     project.write("app-prod.yml", "password: hunter2\nexport:\n  lease-time: 2s\n");
     for baseline in ["", "--against before"] {
         let text = project.run(&format!("compare lock.toml {baseline} --format github")).expect(1, &[]);
         let [error] = annotations(&text, "error")[..] else { panic!("{text}") };
         assert!(error.contains("file=app-prod.yml,line=3,") && error.contains("coordinator-prod"), "{error}");
-        assert!(!text.contains("hunter2"), "{text}");
+        assert!(!text.contains("hunter2") && !text.contains("no longer"), "{text}");
     }
     let accepted = project.run("compare lock.toml --accept-weaker").expect(0, &["Passed"]);
     assert!(!accepted.contains("Improved"), "{accepted}");
@@ -128,6 +148,7 @@ fn a_shorter_lease_in_a_profile_fails_at_its_line_and_sets_the_floors() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_value_that_cannot_be_read_is_never_a_pass() {
     let project = project();
     project.write("app-prod.yml", "\nexport.leaseTime: ${LEASE}\n");
@@ -137,21 +158,15 @@ fn a_value_that_cannot_be_read_is_never_a_pass() {
 }
 
 #[test]
-#[ignore = "needs the gate"]
-fn a_change_that_stops_following_the_application_gets_a_warning() {
-    let project = project();
-    project.run("compare lock.toml --out before").expect(0, &[]);
-    let original = project.read(FILE);
-    for (now, warning) in [
-        ("'3s'", Some("no longer reads `job.lease`")),
-        ("{ from = 'app.yml', key = 'export.leaseTime', overrides = [] }", Some("overrides = []")),
-        ("{key=\"export.leaseTime\",from='app.yml'}", None),
-    ] {
-        project.write(FILE, original.replace(REFERENCE, now));
-        let text = project.run("compare lock.toml --against before --format github").expect(0, &[]);
-        match (&annotations(&text, "warning")[..], warning) {
-            ([found], Some(warning)) => assert!(found.contains(warning), "{found}"),
-            (found, _) => assert!(found.is_empty() && warning.is_none(), "{text}"),
-        }
-    }
+fn a_reference_is_the_same_however_it_is_typed() {
+    let references = |reference: &str| {
+        let project = project();
+        edit(&project, FILE, REFERENCE, reference);
+        LoadedJob::read(&CATALOGUE.vocabulary(), &project.path(FILE)).unwrap().references
+    };
+    assert_eq!(references("{key=\"export.leaseTime\",from='app.yml'}"), references(REFERENCE));
+    assert_ne!(
+        references("{ from = 'app.yml', key = 'export.leaseTime', overrides = [] }"),
+        references(REFERENCE)
+    );
 }

@@ -4,16 +4,17 @@ use crate::support::{CATALOGUE, ROOT, TempProject};
 use fencepost::ScenarioIndex;
 use fencepost_job::{JobAnswer, Tolerated};
 use fencepost_model::Span;
-use fencepost_report::page::{DataSheets, LoadedRun, short_answer};
+use fencepost_report::page::{DataSheets, LoadedRun, page, short_answer};
 use fencepost_sweep::store::StoredSweep;
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use std::fs::File;
 use std::path::{Path, PathBuf};
 
-const COMMANDS: [(&str, &str); 3] = [
+const COMMANDS: [(&str, &str); 4] = [
     ("redis", "compare redis --lease 6s --work 1s"),
     ("two-locks", "compare PostgreSQL Redisson"),
     ("call", "compare redis --lease 6s --work 1s --workload call"),
+    ("steps", "compare redis --lease 3s --workload steps"),
 ];
 /// The files of a stored run from which its answer is worded.
 const FILES: [&str; 4] = ["run.json", "runs.jsonl", "search.json", "answer.json"];
@@ -32,10 +33,14 @@ fn stored(name: &str) -> String {
     edited(name, |_| {})
 }
 
-fn edited(name: &str, edit: impl FnOnce(&mut JobAnswer)) -> String {
+fn loaded(name: &str) -> LoadedRun {
     let project = TempProject::new();
     tar::Archive::new(GzDecoder::new(File::open(archive(name)).unwrap())).unpack(&project.folder).unwrap();
-    let mut loaded = LoadedRun::of(&StoredSweep::open(project.folder.path()).unwrap()).unwrap();
+    LoadedRun::of(&StoredSweep::open(project.folder.path()).unwrap()).unwrap()
+}
+
+fn edited(name: &str, edit: impl FnOnce(&mut JobAnswer)) -> String {
+    let mut loaded = loaded(name);
     edit(loaded.answer.as_mut().unwrap());
     worded(&loaded)
 }
@@ -137,6 +142,24 @@ fn an_outside_call_gets_a_key_and_the_price_of_claiming_first() {
             "`read-before-lock`",
         ],
     );
+}
+
+#[test]
+fn a_fix_with_a_condition_comes_with_its_alternative_and_the_code_of_both() {
+    for (name, condition, functions) in [
+        ("steps", "If all writes go to one database", ["def transfer(", "def do_steps("]),
+        (
+            "call",
+            "If the service takes an idempotency key",
+            ["def charge_order(", "def charge_at_most_once("],
+        ),
+    ] {
+        let loaded = loaded(name);
+        assert_says(&worded(&loaded), &[condition, ". Otherwise, "]);
+        let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
+        let page = page(&loaded, &sheets, None);
+        assert!(functions.iter().all(|it| page.contains(it)), "{name}");
+    }
 }
 
 /// `SNAPSHOTS=overwrite` stores them again.

@@ -1,13 +1,20 @@
-//! Asks for one cell of a job's table, or for the table without cures and trials.
+//! Asks for one cell of a job's table, or for only as much of its answer as a test checks.
 
 use super::{CATALOGUE, INDEX, TempProject};
-use fencepost::StopFlag;
-use fencepost_job::{JobRow, JobScenario, Request, Tolerated, WhatIf, named_variants};
+use fencepost::{ScenarioIndex, StopFlag, Summary, SweepOptions};
+use fencepost_job::guard::Guard;
+use fencepost_job::{
+    JobEvent, JobRow, JobScenario, Request, Tolerated, Wanted, WhatIf, Workbench, answer, named_variants,
+};
+use fencepost_report::page::{DataSheets, LoadedRun, answer_line};
+use fencepost_report::{StoredTextRenderer, floor_failure};
 use fencepost_scenario::Job;
 use fencepost_sim::Runtime;
-use fencepost_sweep::Harm;
-use fencepost_sweep::store::StoredMargin;
+use fencepost_sweep::job_file::LoadedJob;
+use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredMargin, StoredRequest, StoredSweep};
+use fencepost_sweep::{Harm, RunRequest};
 use serde_json::Value;
+use std::path::Path;
 
 /// The job with this lease and work.
 pub fn job(lease: &str, work: &str) -> Job {
@@ -22,6 +29,14 @@ pub fn row(lock: &str, job: Job) -> JobRow {
 pub fn rows(lock: &str, job: Job) -> Vec<JobRow> {
     let locks = named_variants(&CATALOGUE, &INDEX, &[lock]).unwrap();
     Request::of_locks(&CATALOGUE, &locks, job).unwrap().rows
+}
+
+/// The question that `compare` asks about a job file with this text.
+pub fn request_of_file(text: &str) -> Request {
+    let job = LoadedJob::of_text(&CATALOGUE.vocabulary(), Path::new("lock.toml"), text).unwrap();
+    let guard =
+        Guard { job, text: text.to_owned(), baseline: None, accept: None, describe: floor_failure::in_words };
+    Request::of_file(&CATALOGUE, guard).unwrap()
 }
 
 pub fn what_if(stop: &StopFlag) -> WhatIf<'_> {
@@ -47,4 +62,42 @@ pub fn table(file: &str) -> Value {
     let output = project.run("compare lock.toml --accept --format json");
     let mut events = output.stdout.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
     events.find(|event| event["event"] == "grid").unwrap_or_else(|| panic!("{file}\n{}", output.stderr))
+}
+
+/// Computes the wanted parts of an answer, and stores them in this folder.
+pub fn store_answer(
+    request: &Request,
+    wanted: Wanted,
+    folder: &Path,
+    on_event: &(dyn Fn(JobEvent<'_>) + Sync),
+) {
+    let selection = request.selection(&CATALOGUE, &folder.join("scenarios")).unwrap();
+    let options = SweepOptions::default();
+    let asked = StoredRequest { grid: true, ..StoredRequest::of(&RunRequest::of(&["job"]), None) };
+    let head = Head::of(&CATALOGUE, &selection, asked, None, options.runtime, "2026-11-20T00:00:00Z");
+    let store =
+        Store::create(folder, head, "test", MeasurementScope::All, Box::new(StoredTextRenderer)).unwrap();
+    let bench = Workbench {
+        catalogue: &CATALOGUE,
+        selection: &selection,
+        options,
+        monitor: None,
+        fatal_plans: &[],
+        stop: &StopFlag::new(),
+        store: &store,
+    };
+    answer(request, wanted, bench, on_event).unwrap();
+    store.finish(&Summary::default(), &[]).unwrap();
+}
+
+/// The headline for a job file. The margins of fixes are searched briefly, and no other settings are tried.
+pub fn headline(file: &str) -> String {
+    let project = TempProject::new();
+    let mut request = request_of_file(file);
+    request.wants_every_margin = false;
+    store_answer(&request, Wanted::Recommendation, &project.path("job"), &|_| {});
+    let loaded = LoadedRun::of(&StoredSweep::open(&project.path("job")).unwrap()).unwrap();
+    let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
+    let event: Value = answer_line(&loaded, &sheets).unwrap().parse().unwrap();
+    event["headline"].as_str().unwrap().to_owned()
 }
