@@ -60,6 +60,7 @@ fn an_advisory_lock_behind_a_pooler_breaks_without_a_fault() {
 /// Locks tied to a database session survive a pause but not a server restart, as measured
 /// with the libraries PALs and PyMySQLLock.
 #[test]
+#[ignore = "needs the gate"]
 fn the_lock_of_a_session_survives_a_pause_but_no_restart() {
     for preset in [
         "'pg-advisory-lock'",

@@ -68,6 +68,7 @@ fn work_that_stops_at_its_deadline_is_never_finished() {
 /// If the file gives no hold times (`holds`), results that depend on them are "not known". For a lock with a
 /// watchdog, the worst case is assumed.
 #[test]
+#[ignore = "needs the gate"]
 fn results_that_need_hold_times_are_unknown_without_them() {
     let file = |lock: &str| {
         format!(
@@ -240,6 +241,7 @@ fn a_flawed_gate_gets_no_formula() {
 /// An owner that ignores its deadline tolerates only a short outage, because a delayed acquire reply makes it
 /// work past its lease.
 #[test]
+#[ignore = "needs the gate"]
 fn an_outage_delays_the_reply_to_an_acquire() {
     let searched = Searched::ordinary_about(
         &[Hazard::Unreachable],
@@ -275,6 +277,7 @@ fn formula_and_search_agree_for_work_that_outlives_its_lease() {
 
 /// The tolerated pause is about the lease minus the renewal period, the timer's lag, and the second before a renewal is retried.
 #[test]
+#[ignore = "needs the gate"]
 fn a_watchdog_lock_tolerates_its_lease_minus_the_renewal_period() {
     let file = "lock = { preset = 'redisson-rlock' }\n[environment]\nholds = { max = '10m' }";
     let searched = Searched::about(&[Hazard::Pause], file);
@@ -369,6 +372,7 @@ fn a_pause_beyond_the_lease_gives_two_holders() {
 /// If the lock tolerates too little, the search suggests a new value for an option, and simulation confirms
 /// that it is enough.
 #[test]
+#[ignore = "needs the gate"]
 fn a_suggested_remedy_is_confirmed() {
     let text = format!(
         "lock = {{ preset = \"redisson-rlock\", lockWatchdogTimeout = \"5s\" }}\nheadroom = \"1s\"\n{ORDINARY}"

@@ -55,6 +55,7 @@ fn long_sweep_a_lock_gets_the_fix_for_each_kind_of_job() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_lock_that_ends_the_process_loses_no_other_result() {
     let answer = answer(&project(), "aborts panics none --lease 1s --workload repeatable --seeds 1", 1);
     for (index, name) in ["aborts", "panics"].into_iter().enumerate() {

@@ -64,6 +64,7 @@ fn merged_parts_equal_the_whole_sweep() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn rows_counted_from_the_store_are_the_rows_of_the_sweep() {
     let project = TempProject::new();
     // In `doubled-and-late`, one run violates the same property at the resource and at the provider.

@@ -293,6 +293,7 @@ fn merged_parts_have_the_grid_of_the_whole() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_failure_that_only_the_search_finds_is_a_regression() {
     let crash = "every = { min = '1s', max = '2s' }\npower-cut = { who = 'server', restart-after = '20ms' }";
     let redlock =

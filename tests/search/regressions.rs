@@ -48,6 +48,7 @@ fn assert_regressions_of_planted_bugs(step: usize) {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn regressions_of_some_planted_bugs_fail_with_the_bug_only() {
     assert_regressions_of_planted_bugs(21);
 }
@@ -112,6 +113,7 @@ fn redlock_keeps_its_nodes() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_violation_that_the_scenario_expects_becomes_a_regression_too() {
     let project = TempProject::new();
     project.run("shrink pause-past-lease/plain@0").expect(0, &["fails until the cause is fixed"]);

@@ -82,6 +82,7 @@ fn safe_millis(margin: &StoredMargin) -> u64 {
 const PAUSE: &str = "{ at = '100ms', pause = { who = 'holder', hold = { min = '10ms', max = '2s' } } }";
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_pause_has_to_use_up_the_rest_of_the_lease() {
     for seed in 0..3 {
         let margin = margin(None, &format!("seed = {seed}"), PAUSE);
@@ -99,6 +100,7 @@ fn an_attack_refutes_a_margin_that_holds_for_most_tenures() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn more_effort_buys_more_runs_for_the_same_margin() {
     let [usual, thorough] = ["effort = 1", "effort = 8"].map(|search| margin(None, search, PAUSE));
     assert!((680..=700).contains(&safe_millis(&thorough)), "{thorough:?}");

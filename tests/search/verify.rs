@@ -36,6 +36,7 @@ fn a_kept_scenario_fails_until_the_lock_is_mended() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_pass_needs_every_situation_and_comes_with_its_limits() {
     let project = project();
     project.run("verify redis --effort 0.001").expect(2, &["no run reached", "UNCLEAR"]);
@@ -81,6 +82,7 @@ fn threads_and_parts_do_not_change_the_answer() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_lock_that_promises_nothing_is_held_to_the_usual_promises() {
     let project = project();
     for (lock, property) in

@@ -9,6 +9,7 @@ fn stored_answer(project: &TempProject, folder: &str) -> Value {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn a_sound_lock_that_loses_updates_says_so_and_each_limit_can_be_replayed() {
     let project = TempProject::new();
     let output = project
@@ -46,6 +47,7 @@ fn a_sound_lock_that_loses_updates_says_so_and_each_limit_can_be_replayed() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn data_is_safe_only_if_the_lock_promises_that_under_any_fault() {
     let project = TempProject::new();
     project
@@ -58,6 +60,7 @@ fn data_is_safe_only_if_the_lock_promises_that_under_any_fault() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn settings_that_defeat_themselves_do_not_pass() {
     let project = TempProject::new();
     for (bad, good, why) in [

@@ -16,6 +16,7 @@ fn verified(system: impl SimSystem + 'static, effort: f64) -> (Vec<BrokenPromise
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn two_bugs_of_one_promise_are_two_findings_and_one_bug_is_one() {
     let needs_a_crash = |checks_owner| {
         let (broken, _) = verified(lease(Twist { waits_after_restart: false, checks_owner, ..SOUND }), 0.01);

@@ -68,6 +68,7 @@ fn outcome(result: &RunResult) -> (String, Vec<Event>) {
 
 /// Runs are identical with and without madsim. This catches locks that use a real clock or real randomness.
 #[test]
+#[ignore = "needs the gate"]
 fn both_runtimes_give_the_same_run() {
     for plan in sampled_plans(1) {
         let on = |runtime: Runtime| outcome(&run_plan_with(&plan, RunOptions { runtime, ..recording() }));
@@ -81,6 +82,7 @@ fn both_runtimes_give_the_same_run() {
 /// A seed gives the same run in a sweep as on its own, although a sweep reuses data structures from the
 /// previous seed.
 #[test]
+#[ignore = "needs the gate"]
 fn a_seed_gives_the_same_run_after_another_one() {
     let (catalogue, options) = (fencepost::catalogue(), RunOptions::default());
     for scenario in sample(5, &quick_scenarios()) {

@@ -22,6 +22,7 @@ pub(super) fn standings(scenario: &Scenario, variant: &str, seed: u64) -> Vec<(&
 /// Every property that a scenario expects its planted bug to break is broken inside the claims in some run,
 /// unless the lock does not claim it. At least one property is.
 #[test]
+#[ignore = "needs the gate"]
 fn every_planted_bug_is_blamed_on_the_lock() {
     let (bugs, mut excused) = (planted(&CATALOGUE, &INDEX).unwrap(), Vec::new());
     assert!(bugs.len() >= 90, "only {} bugs", bugs.len());

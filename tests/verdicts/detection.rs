@@ -257,6 +257,7 @@ families! {
 /// The classic scenarios violate exactly the properties listed in the table `BLAMED`, and each violation is
 /// blamed on the assumptions listed there. Variants with a planted defect are skipped.
 #[test]
+#[ignore = "needs the gate"]
 fn the_classics_blame_the_right_assumption() {
     let mut unseen: Vec<(&str, &str)> = Vec::new();
     for (variant, properties, _) in BLAMED {

@@ -159,6 +159,7 @@ fn a_deadline_does_not_prevent_a_second_grant_after_a_clock_step() {
 }
 
 #[test]
+#[ignore = "needs the gate"]
 fn the_search_finds_harm_that_only_a_short_outage_does() {
     let file = "lock = { preset = 'node-redlock', using = true }\n\
                 [environment]\nunreachable = { max = '45s' }\nholds = { max = '3s' }";

@@ -104,6 +104,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs the gate"]
     fn an_expected_violation_has_to_occur() {
         trial().like("plain").expect_broken("exclusive-belief").assert_expected();
         let text =

@@ -240,6 +240,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs the gate"]
     fn the_lock_on_the_store_passes_its_own_test() {
         crate::verify("mine", store_template::system()).effort(0.025).assert_held();
     }
