@@ -9,7 +9,7 @@ use fencepost_model::property_name::*;
 use fencepost_model::{Alternative, Assumption, Claim, ClaimContext, Span};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    let settings = RedisSettings::of(context.settings);
+    let settings = context.settings.parse_cached(RedisSettings::of);
     let store = StoreAssumptions { forgets_nothing: durable(&settings), expires_on_time: vec![], settings };
     let mut claims = store.claims(context);
     if store.settings.expiry {

@@ -38,7 +38,7 @@ pub(crate) fn libraries(settings: &RedisSettings) -> &'static [&'static str] {
 
 fn features(settings: &Settings) -> Features {
     let service_level = service_level(settings);
-    let settings = RedisSettings::of(settings);
+    let settings = settings.parse_cached(RedisSettings::of);
     Features {
         tokens: settings.fencing,
         deadline: settings.expiry && settings.deadline,
@@ -52,7 +52,7 @@ fn features(settings: &Settings) -> Features {
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = RedisSettings::of(settings);
+    let settings = settings.parse_cached(RedisSettings::of);
     let exchange = settings.longest_command().saturating_mul(2);
     let poll = settings.retry_max.saturating_mul(2) + exchange.saturating_mul(2);
     settings.expiry.then(|| Bounds {
@@ -73,7 +73,7 @@ fn bounds(settings: &Settings) -> Option<Bounds> {
 }
 
 fn service_level(settings: &Settings) -> Option<ServiceLevel> {
-    let (bounds, settings) = (bounds(settings)?, RedisSettings::of(settings));
+    let (bounds, settings) = (bounds(settings)?, settings.parse_cached(RedisSettings::of));
     Some(ServiceLevel {
         configured_renewal: None,
         sends_release: true,
