@@ -8,7 +8,7 @@ use fencepost_model::property_name::*;
 use fencepost_model::{Assumption, Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    let settings = QuorumSettings::of(context.settings);
+    let settings = context.settings.parse_cached(QuorumSettings::of);
     // Without durable storage, a restarted node forgets its promises and votes again, so two majorities can
     // accept different holders.
     let durable = match settings.durability {

@@ -19,17 +19,17 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
     defects: QuorumDefect::SPECS,
     roles: &[("node", "one of the servers")],
     machines: |settings| MachineSpec::numbered("node", "node", QuorumSettings::of(settings).nodes as u64),
-    quorum: |settings| QuorumSettings::of(settings).majority(),
+    quorum: |settings| settings.parse_cached(QuorumSettings::of).majority(),
     // `Expired` is deliberately not a valid way to end a grant. If a contender takes over before the promised
     // time has passed, that must count as a double grant.
     rightful_ends: &[EndReason::Released, EndReason::ReleasedElsewhere],
     claims,
-    bounds: |settings| Some(bounds(&QuorumSettings::of(settings))),
+    bounds: |settings| Some(bounds(&settings.parse_cached(QuorumSettings::of))),
     tolerances: |_| Vec::new(),
 };
 
 fn features(settings: &Settings) -> Features {
-    let settings = QuorumSettings::of(settings);
+    let settings = settings.parse_cached(QuorumSettings::of);
     let level = ServiceLevel::of_lease(settings.validity(), bounds(&settings).hand_over);
     Features {
         tokens: true,

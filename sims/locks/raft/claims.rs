@@ -7,7 +7,7 @@ use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    let settings = RaftSettings::of(context.settings);
+    let settings = context.settings.parse_cached(RaftSettings::of);
     // Assume bounded clock drift, because owners and leaders time the same lease on different clocks.
     let rates = drift_within(settings.drift_allowance);
     let reads_are_new = match settings.reads {

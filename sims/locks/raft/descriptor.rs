@@ -31,7 +31,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn features(settings: &Settings) -> Features {
-    let (bounds, settings) = (bounds(settings), RaftSettings::of(settings));
+    let (bounds, settings) = (bounds(settings), settings.parse_cached(RaftSettings::of));
     let level = bounds.map(|bounds| ServiceLevel::of_lease(settings.validity(), bounds.hand_over));
     Features {
         tokens: true,
@@ -48,7 +48,7 @@ fn features(settings: &Settings) -> Features {
 }
 
 fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = RaftSettings::of(settings);
+    let settings = settings.parse_cached(RaftSettings::of);
     let failed_try = settings.command_timeout + settings.retry_max;
     let mut bounds = progress_bounds(&settings.log(), settings.ttl, settings.members, failed_try);
     bounds.dead_holder += settings.ttl.millionths(settings.drift_allowance);

@@ -10,7 +10,7 @@ use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Span}
 
 /// Returns Redlock's claims. It issues no fencing tokens, so a gate that checks them does not help.
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    let settings = RedlockSettings::of(context.settings);
+    let settings = context.settings.parse_cached(RedlockSettings::of);
     // Claim that owners stop in time only if they have a deadline. Without one, an owner may learn
     // arbitrarily late that it has lost the lock.
     let way = settings

@@ -23,7 +23,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
         ("manager", "the process of a hosted service that watches the primary"),
     ],
     machines: super::topology::machines,
-    quorum: |settings| RedlockSettings::of(settings).quorum() as usize,
+    quorum: |settings| settings.parse_cached(RedlockSettings::of).quorum() as usize,
     // Only a release may end a grant before its promised time. If a wrong wall clock makes a node expire the
     // key early, the node's grant still counts.
     rightful_ends: &[EndReason::Released],
@@ -33,7 +33,7 @@ pub const DESCRIPTOR: Descriptor = Descriptor {
 };
 
 fn features(settings: &Settings) -> Features {
-    let settings = RedlockSettings::of(settings);
+    let settings = settings.parse_cached(RedlockSettings::of);
     let recovery = settings.longest_acquire() + settings.silence().unwrap_or_default();
     let recovery = recovery + if settings.has_deadline() { Span::ZERO } else { settings.retry_max };
     let level = ServiceLevel::of_lease(settings.validity(), recovery);
@@ -70,7 +70,7 @@ fn hand_over(settings: &RedlockSettings, tries: u64) -> Span {
 
 /// Returns the time limits for progress. `None` with replicas, because a failover has no time limit.
 fn bounds(settings: &Settings) -> Option<Bounds> {
-    let settings = RedlockSettings::of(settings);
+    let settings = settings.parse_cached(RedlockSettings::of);
     bounds_before_failover(&settings).filter(|_| settings.replicas == 0)
 }
 
