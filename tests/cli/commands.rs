@@ -146,7 +146,6 @@ fn fencepost_arguments(command: &str) -> Option<String> {
         "cargo run -- ",
         "cargo run --release -- ",
         "cargo run --profile quick -- ",
-        "cargo run --profile simulator -- ",
     ]
     .iter()
     .find_map(|it| command.strip_prefix(it))?;
@@ -172,13 +171,13 @@ fn cargo_target_exists(command: &str) -> bool {
             tasks.contains(&format!("Task::{}{rest}", first.to_uppercase()))
                 && flags.iter().filter(|flag| flag.starts_with("--")).all(has)
         }
-        ["cargo", "run", "--profile", "simulator", "-p", "fencepost-catalogue", "--example", name] => {
+        ["cargo", "run", "--profile", "quick", "-p", "fencepost-catalogue", "--example", name] => {
             file(format!("sims/examples/{name}.rs"))
         }
         ["cargo", "run", "-p", package, "--example", name, ..] => {
             file(format!("crates/{package}/examples/{name}.rs"))
         }
-        ["cargo", "bench", "-p", package, "--bench", name] => {
+        ["cargo", "bench", "--profile", "dist", "-p", package, "--bench", name] => {
             file(format!("crates/{package}/benches/{name}.rs"))
         }
         // These are meant for the project that `fencepost new lock` creates, which tests/locks/own_locks.rs
@@ -244,6 +243,7 @@ fn every_documented_command_works() {
 
 /// The output shown in the documentation matches the real output. Dots stand for omitted lines.
 #[test]
+#[ignore = "needs the gate"]
 fn documented_output_matches_the_real_output() {
     let (project, mut shown) = (sandbox(), 0);
     for (page, text) in pages_in(Path::new(ROOT)) {
@@ -309,7 +309,7 @@ fn commands_are_found_in_prose_and_code_blocks() {
         ("cargo xtask test --quick", true),
         ("cargo xtask test --slow", false),
         ("cargo xtask polish", false),
-        ("cargo bench -p fencepost-history --bench history", true),
+        ("cargo bench --profile dist -p fencepost-history --bench history", true),
         ("cargo publish", false),
     ] {
         assert_eq!(cargo_target_exists(command), exists, "{command}");

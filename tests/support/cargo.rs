@@ -8,12 +8,12 @@ use std::process::Command;
 /// A cargo command without the flags that enable madsim. Spaces separate the `args`.
 ///
 /// All projects share one target folder, so fencepost is compiled once; their packages need different names.
-/// They get the checkout's profile `simulator` as their `release`, because cargo's own optimises every crate and
+/// They get the levels of the checkout's profile `quick` as their `release`, because cargo's own optimises every crate and
 /// takes several times as long to compile. Their `dev` profile, which only checks use, optimises nothing.
 pub fn cargo_without_madsim(project: &Path, args: &str) -> Command {
     let manifest: toml::Table = fs::read_to_string(format!("{ROOT}/Cargo.toml")).unwrap().parse().unwrap();
-    let mut profile = manifest["profile"]["simulator"].as_table().unwrap().clone();
-    profile.remove("inherits");
+    let mut profile = manifest["profile"]["release"].as_table().unwrap().clone();
+    profile.insert("package".to_owned(), manifest["profile"]["quick"]["package"].clone());
     let dev: toml::Table = "opt-level = 0\ndebug = false".parse().unwrap();
     let profiles =
         toml::Table::from_iter([("release".to_owned(), profile.into()), ("dev".to_owned(), dev.into())]);
