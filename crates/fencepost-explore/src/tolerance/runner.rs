@@ -222,9 +222,8 @@ impl<'a> Runner<'a> {
             None => rig.runs(candidate, Some(Outline::Steps))?,
         };
         self.for_twin.iter_mut().for_each(|twin| twin.keep_recording(key, candidate, &runs));
-        let run = runs[0].1.clone();
         // Courses take much memory, and the survey watches again the few recordings whose courses it needs.
-        let trial = Trial::of(candidate, runs, false);
+        let (trial, run) = Trial::with_recording(candidate, runs);
         self.remember(candidate, trial, Purpose::Watch);
         Ok(run)
     }

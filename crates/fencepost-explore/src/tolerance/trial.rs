@@ -47,15 +47,27 @@ impl Trial {
             Some(Course::of(plan, run, *at))
         };
         let courses = candidate.faults.iter().filter(|_| is_watched).map(course).collect();
-        let (history, places) = (std::mem::take(&mut run.history), std::mem::take(&mut run.places));
-        Trial {
-            runs,
-            courses,
-            // The search needs only the first few tenures of a crowd.
-            is_outline_full: places.len().max(history.len()) >= OUTLINE_LIMIT
-                && !matches!(candidate.world.recipe, Some(Recipe { rivals: Rivals::Crowd, .. })),
-        }
+        let is_outline_full = is_outline_full(candidate, run);
+        run.history = Vec::new();
+        run.places = Vec::new();
+        Trial { runs, courses, is_outline_full }
     }
+
+    /// A trial without courses, and its first run with the outline.
+    pub fn with_recording(candidate: &Candidate, mut runs: Runs) -> (Trial, RunResult) {
+        let (_, run) = &mut runs[0];
+        let is_outline_full = is_outline_full(candidate, run);
+        let history = std::mem::take(&mut run.history);
+        let places = std::mem::take(&mut run.places);
+        let recording = RunResult { history, places, ..run.clone() };
+        (Trial { runs, courses: Vec::new(), is_outline_full }, recording)
+    }
+}
+
+fn is_outline_full(candidate: &Candidate, run: &RunResult) -> bool {
+    // The search needs only the first few tenures of a crowd.
+    let is_crowd = matches!(candidate.world.recipe, Some(Recipe { rivals: Rivals::Crowd, .. }));
+    run.places.len().max(run.history.len()) >= OUTLINE_LIMIT && !is_crowd
 }
 
 /// Everything that one thread needs to run candidates.
