@@ -3,17 +3,17 @@
 use super::Break;
 use super::checks::CheckList;
 use super::release::{Release, files_in};
+use crate::support::job::request_of;
 use crate::support::{CATALOGUE, TempProject};
 use fencepost::StopFlag;
-use fencepost_job::guard::{Guard, floor_failures};
+use fencepost_job::guard::floor_failures;
 use fencepost_job::headroom_search::{HeadroomOptions, PlaceSample, search};
 use fencepost_job::{JobRow, Request};
 use fencepost_model::Span;
-use fencepost_report::floor_failure;
 use fencepost_scenario::{Advice, Environment, JobLock, LeastTolerance, TimeSample};
 use fencepost_sim::Runtime;
 use fencepost_sweep::Refused;
-use fencepost_sweep::job_file::{LoadedJob, is_job, read_text};
+use fencepost_sweep::job_file::{is_job, read_text};
 use serde::Deserialize;
 use std::fmt::Display;
 use std::path::Path;
@@ -86,10 +86,7 @@ impl JobCheck {
 
 /// Reads the file as `compare` does before its first run.
 fn open(path: &Path) -> Result<Request, Refused> {
-    let text = read_text(path)?;
-    let job = LoadedJob::of_text(&CATALOGUE.vocabulary(), path, &text)?;
-    let guard = Guard { job, text, baseline: None, accept: None, describe: floor_failure::in_words };
-    let request = Request::of_file(&CATALOGUE, guard)?;
+    let request = request_of(path, &read_text(path)?)?;
     request.selection(&CATALOGUE, Path::new("scenarios"))?;
     Ok(request)
 }

@@ -12,7 +12,7 @@ use fencepost_scenario::Job;
 use fencepost_sim::Runtime;
 use fencepost_sweep::job_file::LoadedJob;
 use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredMargin, StoredRequest, StoredSweep};
-use fencepost_sweep::{Harm, RunRequest};
+use fencepost_sweep::{Harm, Refused, RunRequest};
 use serde_json::Value;
 use std::path::Path;
 
@@ -33,10 +33,15 @@ pub fn rows(lock: &str, job: Job) -> Vec<JobRow> {
 
 /// The question that `compare` asks about a job file with this text.
 pub fn request_of_file(text: &str) -> Request {
-    let job = LoadedJob::of_text(&CATALOGUE.vocabulary(), Path::new("lock.toml"), text).unwrap();
+    request_of(Path::new("lock.toml"), text).unwrap()
+}
+
+/// Like [`request_of_file`], for a file that may be wrong, or name other files.
+pub fn request_of(path: &Path, text: &str) -> Result<Request, Refused> {
+    let job = LoadedJob::of_text(&CATALOGUE.vocabulary(), path, text)?;
     let guard =
         Guard { job, text: text.to_owned(), baseline: None, accept: None, describe: floor_failure::in_words };
-    Request::of_file(&CATALOGUE, guard).unwrap()
+    Request::of_file(&CATALOGUE, guard)
 }
 
 pub fn what_if(stop: &StopFlag) -> WhatIf<'_> {
