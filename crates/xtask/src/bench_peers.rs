@@ -62,21 +62,21 @@ const ROWS: [Row; 5] = [
         package: "on-fencepost",
         mode: "bare",
         profile: Profile::Release,
-        expected: Some(Expected { speed: 5.0, instructions: 0 }),
+        expected: Some(Expected { speed: 5.0, instructions: 9_380_096 }),
     },
     Row {
         title: "handlers, generated project",
         package: "on-fencepost",
         mode: "handlers",
         profile: Profile::Generated,
-        expected: Some(Expected { speed: 2.5, instructions: 0 }),
+        expected: Some(Expected { speed: 2.5, instructions: 12_490_064 }),
     },
     Row {
         title: "tokio, generated project",
         package: "on-fencepost",
         mode: "tokio",
         profile: Profile::Generated,
-        expected: Some(Expected { speed: 0.7, instructions: 0 }),
+        expected: Some(Expected { speed: 0.7, instructions: 39_979_711 }),
     },
 ];
 
