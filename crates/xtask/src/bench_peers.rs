@@ -157,6 +157,8 @@ fn build(root: &Path, row: &Row) -> io::Result<PathBuf> {
     let target = process::target(root).join("peers");
     let mut cargo = process::cargo(&root.join(FOLDER), BuildRuntime::Madsim, &["build", "-p", row.package]);
     cargo.env("CARGO_TARGET_DIR", &target);
+    // In CI, cargo does not compile incrementally, which changes the counts by up to 6 %.
+    cargo.env_remove("CI");
     match row.profile {
         Profile::Release => cargo.arg("--release"),
         Profile::Generated => cargo.arg("--config").arg(generated_profile(root, &target)?),
