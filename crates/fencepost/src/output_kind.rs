@@ -16,7 +16,7 @@ pub(crate) enum OutputKind {
     AlertRules,
     Summary,
     DecisionRecord,
-    /// What `shrink` writes if it is stopped. Any other scenario may be a user's own.
+    /// The scenario that `shrink` writes if it is stopped. Any other scenario may be a user's own.
     PartlyShrunkScenario,
     #[cfg(feature = "full")]
     TryLog,

@@ -15,7 +15,7 @@ const ALWAYS_RUN: [&str; 4] = [
     "real_systems::verify::the_locks_on_tokio_",
 ];
 
-/// What the command line asks of the gate.
+/// The parts, the sixth and this machine's share of a run of the gate.
 pub struct Plan {
     pub parts: Vec<Part>,
     /// `None` if the parts run whole.

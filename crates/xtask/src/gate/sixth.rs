@@ -16,7 +16,7 @@ pub struct Sixth {
     source: Source,
 }
 
-/// What has chosen a sixth.
+/// The origin of a sixth's number.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum Source {
     CommandLine,

@@ -17,7 +17,7 @@ use sweeps::{Group, Sweep};
 
 const PART: &str = "long";
 
-/// What the command line asks of the long sweeps.
+/// The sixth, the audit's seed and this machine's share of a run of the long sweeps.
 pub struct LongPlan {
     /// `None` for all sweeps, and all batches of the audit.
     pub sixth: Option<Sixth>,

@@ -43,7 +43,7 @@ impl Verification {
         self.answers.iter().any(|answer| answer.stopped)
     }
 
-    /// What the two commands differ in, apart from their partitions; `None` if they ask the same.
+    /// Names the first difference between the two commands, apart from their partitions; `None` if there is none.
     pub fn difference(&self, other: &Verification) -> Option<&'static str> {
         if self.version != other.version {
             Some("the version of fencepost")
