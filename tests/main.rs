@@ -4,7 +4,7 @@
 mod audit;
 mod check;
 mod cli;
-mod headroom;
+mod hazards;
 #[path = "../sims/benches/support/heap_loop.rs"]
 mod heap_loop;
 mod jobs;

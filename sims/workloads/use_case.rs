@@ -84,7 +84,7 @@ async fn do_work(
             work(owner, guard, hold).await?;
             guard.write(message).await.map(drop)
         }
-        UseCase::FlashSale | UseCase::Create => edit(owner, guard, hold, 1).await,
+        UseCase::FlashSale | UseCase::Create | UseCase::Uninterrupted => edit(owner, guard, hold, 1).await,
         UseCase::PackageManager => edit(owner, guard, hold, 2).await,
         UseCase::Document => edit(owner, guard, hold, 3).await,
         UseCase::Leader => edit(owner, guard, hold, DECISIONS).await,

@@ -2,10 +2,6 @@
 
 use super::answer::{Answer, Flaw, Margin, Safe, TOLERANCE, event, seconds};
 use super::setting::{Column, Renewal, Setting, time};
-use crate::support::headroom::{Searched, THOROUGH, parsed};
-use fencepost::StopFlag;
-use fencepost_job::headroom_search::{Headroom, MeasuredTolerance};
-use fencepost_model::Hazard;
 use fencepost_sweep::Harm;
 use serde_json::Value;
 
@@ -13,8 +9,7 @@ pub fn check(setting: &Setting, answer: &Answer) -> Vec<(Flaw, String)> {
     let difference = match (setting.question, axis(setting).filter(|_| setting.is_plain())) {
         (0, _) => renamed(setting, answer),
         (1, _) => widened(setting, answer),
-        (4..8, Some(axis)) => by_margin(setting, answer, axis),
-        (8.., Some(axis)) => by_headroom(setting, answer, axis),
+        (4.., Some(axis)) => by_margin(setting, answer, axis),
         _ => return Vec::from_iter(by_story(setting, answer).map(|why| (Flaw::WrongStory, why))),
     };
     Vec::from_iter(difference.map(|why| (Flaw::Disagreement, why)))
@@ -157,50 +152,4 @@ fn by_margin(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
             .map(|it| format!("{} {} {}; ", it["property"], it["shape"], it["values"]))
             .collect::<String>()
     ))
-}
-
-/// The search for headroom assumes a rival at the worst moment, so it may be stricter by the time that a client waits
-/// between attempts. It has one tolerance for two holders and damage together, and none for faults of servers that go
-/// on running.
-fn by_headroom(setting: &Setting, answer: &Answer, axis: &str) -> Option<String> {
-    let is_hazard = !matches!(setting.column, Column::Partition | Column::PauseLeader | Column::Split);
-    if !is_hazard || setting.gate() != "none" || setting.renewal == Renewal::ByHolder {
-        return by_margin(setting, answer, axis);
-    }
-    let [of_data, of_holders] = [Harm::Data, Harm::Exclusion].map(|harm| safe_sizes(setting, answer, harm).0);
-    let of_grid = of_data.min(of_holders);
-    let round_trip = 2.0 * setting.latency.map_or(0.02, |(_, most)| most);
-    let text = format!(
-        "{}obeys-deadline = {}\n[environment]\nholds.max = {}\nround-trip.max = {}\n",
-        setting.lock_keys(),
-        setting.obeys_deadline,
-        time(setting.work.1),
-        time(round_trip)
-    );
-    let hazard = match axis {
-        "pause.hold" => Hazard::Pause,
-        "cut.hold" => Hazard::Unreachable,
-        "down.hold" => Hazard::Failover,
-        _ => Hazard::ClockStep,
-    };
-    let searched = Searched::with(parsed(&text), &[hazard], THOROUGH, &StopFlag::new());
-    let row = Some(searched.row(hazard)).filter(|row| row.axis.is_some_and(|it| it.word() == axis))?;
-    if row.headroom == Headroom::NotTried && of_grid < setting.size.1 {
-        return Some("the search for headroom has no tolerance".to_owned());
-    }
-    let safe = match row.measured {
-        MeasuredTolerance::UpTo { safe, .. } | MeasuredTolerance::Everything { tried: safe } => {
-            safe as f64 / 1e9
-        }
-        _ => 0.0,
-    };
-    // The grid has two digits, so the search may find the edge between its safe and its failing size.
-    let breaks = [Harm::Data, Harm::Exclusion].map(|harm| answer.margin(harm).and_then(|it| it.breaks));
-    let is_between = breaks.into_iter().flatten().reduce(f64::min).is_some_and(|breaks| safe < breaks);
-    let is_lax = of_grid < setting.size.1 && exceeds(safe, of_grid) && !is_between;
-    let allowance = 2.0 * setting.retry() + 8.0 * round_trip;
-    let is_comparable =
-        is_whole_axis(setting) && !setting.is_preset() && axis != "cut.hold" && axis != "down.hold";
-    let is_strict = is_comparable && of_grid > safe * (1.0 + TOLERANCE) + allowance;
-    (is_lax || is_strict).then(|| format!("the search for headroom calls {safe} s safe"))
 }

@@ -1,11 +1,13 @@
 //! Tests that semaphores and read locks admit several holders, and that reports describe damage in the
 //! workload's own terms.
 
-use crate::support::headroom::Searched;
+use crate::support::hazards::broken_property;
+use crate::support::job::{job, row};
 use crate::support::{
     CATALOGUE, INDEX, TempProject, parse_scenario, record_plan, run_plan, shipped, shipped_scenarios,
 };
 use fencepost::{StopFlag, shrink};
+use fencepost_job::JobScenario;
 use fencepost_model::{UseCase, property_name};
 use fencepost_report::{sentence, shrunk};
 use fencepost_sim::Runtime;
@@ -37,7 +39,13 @@ fn as_many_owners_hold_a_lock_as_it_allows() {
 
 #[test]
 fn every_use_case_breaks_in_some_scenario() {
-    let scenarios = shipped_scenarios();
+    let mut scenarios = shipped_scenarios();
+    // Only a job with the floor `keeps-lock` has this workload.
+    let text = JobScenario::KeptWhileLost.text(&[row("redis", job("1s", "3s"))], &CATALOGUE.vocabulary());
+    let interrupted = parse_scenario("kept", &format!("{text}\n[expect]\nbroken = ['no-skipped-job']"));
+    let run = run_plan(&interrupted.plan("redis", 0));
+    assert!(run.judgement.of(property_name::NO_SKIPPED_JOB).is_some_and(|verdict| verdict.is_violated()));
+    scenarios.push(interrupted);
     for (use_case, name, _) in UseCase::ALL {
         let breaks = scenarios.iter().any(|scenario| {
             let mut broken =
@@ -69,13 +77,11 @@ fn a_shrunk_run_keeps_the_workload_of_its_variant() {
 #[test]
 #[ignore = "needs the gate"]
 fn a_semaphore_with_too_short_a_lease_admits_too_many_clients() {
-    let with = |settings: &str| {
-        Searched::ordinary(&format!("lock = 'redis-semaphore'\nsettings = {{ {settings} }}"))
+    let with = |lease: &str| {
+        let lock = "lock = 'redis-semaphore'\nsettings.persistence = 'aof-always'";
+        broken_property(&format!("{lock}\njob = {{ lease = '{lease}', work = '4s' }}\nfloor.death = 'hold'"))
     };
-    let short = with("ttl = '2s', permits = 9");
-    let harm = short.result.long_work.and_then(|work| work.harm);
-    assert_eq!(harm.map(|(property, _)| property), Some(property_name::CAPACITY));
-    assert_eq!(with("ttl = '2m', persistence = 'aof-always', replicas = 0").is_safe(), Some(true));
+    assert_eq!(["2s", "10s"].map(with), [Some(property_name::CAPACITY.to_owned()), None]);
 }
 
 /// `fencepost replay` totals a run's damage in the workload's terms, such as items oversold. Here three

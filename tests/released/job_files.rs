@@ -3,15 +3,13 @@
 use super::Break;
 use super::checks::CheckList;
 use super::release::{Release, files_in};
+use crate::support::hazards::hazard_answer;
 use crate::support::job::request_of;
 use crate::support::{CATALOGUE, TempProject};
-use fencepost::StopFlag;
-use fencepost_job::guard::floor_failures;
-use fencepost_job::headroom_search::{HeadroomOptions, PlaceSample, search};
+use fencepost_job::guard::FloorVerdict;
 use fencepost_job::{JobRow, Request};
 use fencepost_model::Span;
-use fencepost_scenario::{Advice, Environment, JobLock, LeastTolerance, TimeSample};
-use fencepost_sim::Runtime;
+use fencepost_scenario::{Environment, JobLock, LeastTolerance, TimeSample};
 use fencepost_sweep::Refused;
 use fencepost_sweep::job_file::{is_job, read_text};
 use serde::Deserialize;
@@ -68,15 +66,14 @@ impl JobCheck {
             return Err(place.sentence());
         }
         let mut locks = Vec::new();
-        let mut failed = Vec::new();
         let named_rows = request.rows.iter().filter(|row| row.cure_of.is_none());
         for (row, placed) in named_rows.zip(job.placed_locks()) {
             locks.push(describe(row, placed.lock()));
-            failed.extend(failed_floors(&placed.lock().advice)?);
         }
         if locks != self.locks {
             return Err(format!("it is read as {locks:#?}, not as {:#?}", self.locks));
         }
+        let failed = failed_floors(request);
         if failed != self.failed_floors {
             return Err(format!("it fails the floors {failed:?}, not {:?}", self.failed_floors));
         }
@@ -91,17 +88,15 @@ fn open(path: &Path) -> Result<Request, Refused> {
     Ok(request)
 }
 
-/// Searches only the hazards that have a floor directly under `[floor]`. Returns those whose floor is not met.
-fn failed_floors(advice: &Advice) -> Result<Vec<String>, String> {
-    let hazards = Vec::from_iter(advice.floor.iter().map(|floor| floor.hazard));
-    if hazards.is_empty() {
-        return Ok(Vec::new());
+/// The hazards whose floor directly under `[floor]` is not kept. Only their scenarios are searched.
+fn failed_floors(request: Request) -> Vec<String> {
+    let job = &request.guard().expect("the request comes from a file").job;
+    if job.file.locks.iter().all(|lock| lock.advice.floor.is_empty()) {
+        return Vec::new();
     }
-    let options = HeadroomOptions { runtime: Runtime::best(), jobs: None, places: PlaceSample::All };
-    let result = search(&CATALOGUE, advice, &hazards, options, &StopFlag::new());
-    let result = result.map_err(|error| format!("its floors cannot be checked: {error:?}"))?;
-    let failures = floor_failures(advice, &result);
-    Ok(Vec::from_iter(failures.iter().map(|failure| failure.hazard().word().to_owned())))
+    let floors = hazard_answer(request).guard.expect("the request comes from a file").hazard_floors;
+    let failed = floors.iter().filter(|floor| floor.verdict != FloorVerdict::Kept);
+    failed.map(|floor| floor.hazard.word().to_owned()).collect()
 }
 
 /// The lock's name and values, such as `redis: lease 6s, gate none, work 2s, floor.data.pause 3s`.

@@ -1,13 +1,14 @@
 //! Asks for one cell of a job's table, or for only as much of its answer as a test checks.
 
 use super::{CATALOGUE, INDEX, TempProject};
-use fencepost::{ScenarioIndex, StopFlag, Summary, SweepOptions};
+use fencepost::{ScenarioIndex, Selection, StopFlag, Summary, SweepOptions};
 use fencepost_job::guard::Guard;
 use fencepost_job::{
-    JobEvent, JobRow, JobScenario, Request, Tolerated, Wanted, WhatIf, Workbench, answer, named_variants,
+    JobAnswer, JobEvent, JobRow, JobScenario, Request, Tolerated, Wanted, WhatIf, Workbench, answer,
+    named_variants,
 };
+use fencepost_report::StoredTextRenderer;
 use fencepost_report::page::{DataSheets, LoadedRun, answer_line};
-use fencepost_report::{StoredTextRenderer, floor_failure};
 use fencepost_scenario::Job;
 use fencepost_sim::Runtime;
 use fencepost_sweep::job_file::LoadedJob;
@@ -39,8 +40,7 @@ pub fn request_of_file(text: &str) -> Request {
 /// Like [`request_of_file`], for a file that may be wrong, or name other files.
 pub fn request_of(path: &Path, text: &str) -> Result<Request, Refused> {
     let job = LoadedJob::of_text(&CATALOGUE.vocabulary(), path, text)?;
-    let guard =
-        Guard { job, text: text.to_owned(), baseline: None, accept: None, describe: floor_failure::in_words };
+    let guard = Guard { job, text: text.to_owned(), baseline: None, accept: None };
     Request::of_file(&CATALOGUE, guard)
 }
 
@@ -77,22 +77,34 @@ pub fn store_answer(
     on_event: &(dyn Fn(JobEvent<'_>) + Sync),
 ) {
     let selection = request.selection(&CATALOGUE, &folder.join("scenarios")).unwrap();
+    answer_in(&selection, request, wanted, folder, on_event);
+}
+
+/// Like [`store_answer`], with only the scenarios of this selection.
+pub fn answer_in(
+    selection: &Selection,
+    request: &Request,
+    wanted: Wanted,
+    folder: &Path,
+    on_event: &(dyn Fn(JobEvent<'_>) + Sync),
+) -> JobAnswer {
     let options = SweepOptions::default();
     let asked = StoredRequest { grid: true, ..StoredRequest::of(&RunRequest::of(&["job"]), None) };
-    let head = Head::of(&CATALOGUE, &selection, asked, None, options.runtime, "2026-11-20T00:00:00Z");
+    let head = Head::of(&CATALOGUE, selection, asked, None, options.runtime, "2026-11-20T00:00:00Z");
     let store =
         Store::create(folder, head, "test", MeasurementScope::All, Box::new(StoredTextRenderer)).unwrap();
     let bench = Workbench {
         catalogue: &CATALOGUE,
-        selection: &selection,
+        selection,
         options,
         monitor: None,
         fatal_plans: &[],
         stop: &StopFlag::new(),
         store: &store,
     };
-    answer(request, wanted, bench, on_event).unwrap();
+    let answer = answer(request, wanted, bench, on_event).unwrap();
     store.finish(&Summary::default(), &[]).unwrap();
+    answer
 }
 
 /// The headline for a job file. The margins of fixes are searched briefly, and no other settings are tried.

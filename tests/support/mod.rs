@@ -1,10 +1,10 @@
 //! Helpers for these tests. Most tests begin with a [`ScriptedRun`], a run whose clients follow a script.
 
-pub mod advice_files;
 mod cargo;
+pub mod drawn_job_files;
 mod echo;
 mod github;
-pub mod headroom;
+pub mod hazards;
 pub mod job;
 mod misbehaving;
 mod pair;

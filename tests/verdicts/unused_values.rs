@@ -1,51 +1,23 @@
 //! Tests that a value is used as given, or that the result says so and is no pass. `every_key` tries all keys;
 //! these tests check the answers.
 
-use crate::support::headroom::Searched;
+use crate::support::hazards::hazard_answer;
+use crate::support::job::request_of_file;
 use crate::support::{TempProject, parse_scenario};
-use fencepost_job::guard::FloorFailure;
-use fencepost_model::Hazard;
+use fencepost::Exit;
+use fencepost_job::JobAnswer;
 
-/// Searches a lock in a mild environment, with these figures for a failover.
-fn searched(lock: &str, failover: &str) -> Searched {
-    let environment = "pause.max = '200ms'\nunreachable.max = '200ms'\nclock.step = '50ms'\nholds.max = '1s'";
-    let file = format!(
-        "{lock}\n[environment]\n{environment}\nfailover = {{ {failover} }}\n[floor]\npause = '300ms'"
-    );
-    Searched::sampled(8, &file)
+/// The answer for a lock that tolerates its measured pause and its floor.
+fn answer(lock: &str, failover: &str) -> JobAnswer {
+    let environment = format!("pause.max = '200ms'\nholds.max = '1s'\nfailover = {{ {failover} }}");
+    hazard_answer(request_of_file(&format!("{lock}\n[environment]\n{environment}\n[floor]\npause = '300ms'")))
 }
 
-const RESTART: &str = "detect = '1s'";
-const LAG: &str = "detect = '1s', lag = '50ms'";
+const RESTART: &str = "";
+const LAG: &str = "lag = '50ms'";
 
 #[test]
 #[ignore = "needs the gate"]
-fn a_late_keep_alive_of_etcd_leaves_little_room_for_a_pause() {
-    let with = |settings: &str| {
-        let rest = "environment.holds.max = '24h'\nfloor.pause = '1s'";
-        Searched::of(&format!("lock = 'etcd'\nsettings = {{ members = 1, {settings} }}\n{rest}"))
-    };
-    let (late, early) = (with("ttl = '5s', renew = '4500ms'"), with("ttl = '10s', renew = '7s'"));
-    assert_eq!([&late, &early].map(|it| it.safe_millis(Hazard::Pause)), [494, 2_994]);
-    assert_eq!([&late, &early].map(|it| it.failures().len()), [1, 0]);
-}
-
-#[test]
-#[ignore = "needs the gate"]
-fn a_stated_lag_gives_the_store_a_replica_unless_the_file_denies_it() {
-    for (lock, denial) in [
-        ("{ preset = 'redsync', servers = 3, persistence = 'aof-always'_ }", ", replicas = 0"),
-        ("{ preset = 'redis-py', timeout = 10, persistence = 'aof-always'_ }", ", replicas = 0"),
-        ("'redlock'\nsettings = { persistence = 'silent'_ }", ", replicas = 0"),
-        ("{ preset = 'shedlock', lockAtMostFor = '30s'_ }", ", replication = 'none'"),
-    ] {
-        let [implied, denied] =
-            ["", denial].map(|it| searched(&format!("lock = {}", lock.replace('_', it)), LAG));
-        assert_eq!((implied.is_safe(), denied.is_safe()), (Some(false), Some(true)), "{lock}");
-    }
-}
-
-#[test]
 fn a_value_that_is_not_used_as_given_is_no_yes_and_fails_the_gate() {
     let redis = |more: &str| format!("lock = 'redis'\nsettings = {{ persistence = 'aof-always', {more} }}");
     let python = |more| {
@@ -59,10 +31,16 @@ fn a_value_that_is_not_used_as_given_is_no_yes_and_fails_the_gate() {
         ("eviction", (redis("eviction = 'volatile-random'"), RESTART), redis("eviction = 'noeviction'")),
         ("socket_timeout", (python("socket_timeout = '2h'"), RESTART), python("socket_timeout = '1h'")),
     ] {
-        let (dropped, twin) = (searched(&lock, failover), searched(&twin, RESTART));
-        assert!(matches!(&dropped.failures()[..], [FloorFailure::ValueNotUsed(value)] if value.key == key));
-        assert_eq!(dropped.is_safe(), None, "{key}");
-        assert_eq!((twin.is_safe(), twin.failures()), (Some(true), Vec::new()), "{key}");
+        let (dropped, twin) = (answer(&lock, failover), answer(&twin, RESTART));
+        let guard = dropped.guard.as_ref().unwrap();
+        assert!(matches!(&guard.notices[..], [only] if only.text.contains(key)), "{:?}", guard.notices);
+        let outcome =
+            |it: &JobAnswer| (it.guard.as_ref().unwrap().exit(), it.rows[0].headroom[0].headroom.is_enough());
+        assert_eq!(
+            [&dropped, &twin].map(outcome),
+            [(Exit::Unexpected, false), (Exit::AsExpected, true)],
+            "{key}"
+        );
     }
 }
 
@@ -81,16 +59,6 @@ fn an_option_without_an_effect_is_named_with_the_reason() {
         let [unused] = &scenario.variants[0].unused[..] else { panic!("{lock}") };
         assert!(unused.to_string().contains(sentence) && !unused.matters && unused.line == 3, "{unused}");
     }
-}
-
-#[test]
-fn redlock_stops_renewing_after_its_extensions() {
-    let is_safe = |extensions: u64| {
-        let settings = format!("renew = '2s', loss-notice = false, extensions = {extensions}");
-        let file = format!("lock = 'redlock'\nsettings = {{ {settings} }}\nenvironment.holds.max = '5m'");
-        Searched::sampled(32, &file).safe_millis(Hazard::Pause) > 0
-    };
-    assert!(is_safe(150) && !is_safe(100));
 }
 
 #[test]

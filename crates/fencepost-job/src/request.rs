@@ -3,6 +3,7 @@
 use crate::changes::cures::with_cures;
 use crate::guard::judge::Guard;
 use crate::guard::writing::{new_file, with_floors};
+use crate::hazards::needed_scenarios;
 use crate::kind::JobKind;
 use crate::margins::limits::LockLimits;
 use crate::margins::table::WantedMargins;
@@ -153,11 +154,24 @@ impl Request {
         with_floors(text, &job, limits, Accept::Stronger)
     }
 
+    /// The scenarios that the measurements of a job file need, and its floors directly under `[floor]`.
+    pub fn hazard_scenarios(&self) -> Vec<JobScenario> {
+        let locks = self.guard().into_iter().flat_map(|guard| guard.job.placed_locks());
+        locks.flat_map(|placed| needed_scenarios(&placed.lock().advice)).collect()
+    }
+
+    fn needs(&self, scenario: JobScenario) -> bool {
+        match scenario.is_on_request() {
+            true => self.hazard_scenarios().contains(&scenario),
+            false => scenario.matters_to(self.rows[0].kind()),
+        }
+    }
+
     /// The scenarios as files of this folder, except those whose target no lock has.
     /// Faults may do any harm outside the claims, but the work alone may not.
     pub fn selection(&self, catalogue: &Catalogue, folder: &Path) -> Result<Selection, Refused> {
         let (mut selection, vocabulary) = (Selection::default(), catalogue.vocabulary());
-        for (kind, id, _) in JobScenario::ALL.iter().filter(|(it, ..)| it.matters_to(self.rows[0].kind())) {
+        for (kind, id, _) in JobScenario::ALL.iter().filter(|(it, ..)| self.needs(*it)) {
             let called = folder.join(format!("{id}.toml")).display().to_string();
             let scenario = parse(id, &called, &kind.text(&self.rows, &vocabulary), &vocabulary)
                 .map_err(|errors| beyond_simulator(&self.rows[0].job, &errors))?;

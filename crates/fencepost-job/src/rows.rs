@@ -2,7 +2,7 @@
 
 use crate::fix::Fix;
 use crate::kind::JobKind;
-use crate::missing::{is_set_to, span_of};
+use crate::settings::{is_set_to, span_of};
 use fencepost_model::{Gate, Span, UseCase};
 use fencepost_scenario::{Adjustment, JOB_WORKLOADS, Job, Variant};
 use fencepost_sweep::selection::named_locks;

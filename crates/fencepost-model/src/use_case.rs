@@ -51,6 +51,8 @@ named! {
         ClaimCallRecord = "claim-call-record",
         /// like `transfer`, but both writes carry the job's id, and the next holder repeats a job that is not committed
         TransferWithId = "transfer-with-id",
+        /// owners update a register, and the job counts as skipped if they lose the lock before they release it
+        Uninterrupted = "uninterrupted",
     }
 }
 
@@ -87,6 +89,7 @@ impl UseCase {
                 ("stray charges", "a cancelled order was charged")
             }
             (UseCase::ClaimFirst, NO_SKIPPED_JOB) => ("lost calls", "a claimed call was never made"),
+            (UseCase::Uninterrupted, NO_SKIPPED_JOB) => ("aborted jobs", "a job was interrupted"),
             (UseCase::Repeatable, EXCLUSIVE_BELIEF) => ("double work", "two clients did the work at once"),
             (UseCase::PackageManager, NO_LOST_UPDATE) => ("mixed upgrades", "two upgrades ran at once"),
             (UseCase::CacheRefill, NO_LOST_UPDATE) => ("wasted work", "work was done twice, without harm"),

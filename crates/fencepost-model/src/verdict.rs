@@ -297,6 +297,8 @@ pub enum LeaseFlaw {
     NotRenewed,
     /// The lease stayed alive for too long after the owner's work had hung.
     OutlivedWork,
+    /// The lease ended before its owner released it, for whatever reason.
+    EndedEarly,
 }
 
 impl Evidence {

@@ -129,6 +129,7 @@ fn flawed_lease(flaw: LeaseFlaw, owner: &str, lock: &str, after: Span) -> String
         LeaseFlaw::NotRenewed => format!(
             "{owner} lost {lock} while it worked, although no fault was long enough to prevent renewal"
         ),
+        LeaseFlaw::EndedEarly => format!("{owner} lost {lock} after {after} of its work"),
         LeaseFlaw::OutlivedWork => format!("{owner} still had {lock} after its work had hung for {after}"),
     }
 }

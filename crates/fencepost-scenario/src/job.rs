@@ -1,7 +1,7 @@
 //! The job that a user does under a lock. `compare` and `verify` both take this one description.
 
 use crate::Vocabulary;
-use fencepost_model::Span;
+use fencepost_model::{Span, UseCase};
 
 /// Each number is `None` unless the user has given it.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -64,6 +64,9 @@ fencepost_model::named! {
 impl Vocabulary {
     /// The values that [`Job::workload`] can have.
     pub fn job_workloads(&self) -> Vec<&'static str> {
-        JOB_WORKLOADS.iter().map(|(name, _)| *name).chain(self.workloads.iter().map(|it| it.name)).collect()
+        // A job asks for that workload with the floor `keeps-lock`.
+        let usable =
+            self.workloads.iter().map(|it| it.name).filter(|name| *name != UseCase::Uninterrupted.word());
+        JOB_WORKLOADS.iter().map(|(name, _)| *name).chain(usable).collect()
     }
 }

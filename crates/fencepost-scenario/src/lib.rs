@@ -118,7 +118,7 @@ use fencepost_model::{Descriptor, LockKind, Preset, Settings, UnusedSettings, Un
 use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
-pub const SCENARIO_FORMAT: u32 = 8;
+pub const SCENARIO_FORMAT: u32 = 9;
 /// The newest value of the key `format` in an advice file.
 pub const ADVICE_FORMAT: u32 = 5;
 

@@ -73,16 +73,6 @@ impl ConsulSettings {
         Span((self.node_check.0 / 3).max(1))
     }
 
-    /// The interval of the messages that keep a session alive: node heartbeats or session renewals, whichever
-    /// has the shorter time-out.
-    pub(super) fn critical_interval(&self) -> Span {
-        if self.node_check <= self.ttl.saturating_mul(2) {
-            self.node_heartbeat_interval()
-        } else {
-            Span(self.ttl.0 / 2)
-        }
-    }
-
     /// Shortest time from the last heartbeat of an owner to the end of its session.
     pub fn session_lifetime(&self) -> Span {
         self.ttl.saturating_mul(2).min(self.node_check)

@@ -128,11 +128,6 @@ impl RedlockSettings {
             .then(|| RenewalRetries { lead, pauses: vec![pause; self.renewal_retries as usize] })
     }
 
-    /// Whether the lease is renewed for as long as the work takes, and not stopped by `extensions` before.
-    pub(super) fn renews_for(&self, work: Span) -> bool {
-        self.renew.is_some_and(|every| work <= every.saturating_mul(self.extensions.saturating_add(1)))
-    }
-
     pub(super) const fn has_deadline(&self) -> bool {
         self.timer || self.renew.is_none()
     }

@@ -64,7 +64,7 @@ settings! {
 pub(super) struct Setup {
     pub client: SqlTableSettings,
     pub server: SqlSettings,
-    /// Equivalent settings for the Redis lock, whose code for deadlines, claims and tolerances is reused.
+    /// Equivalent settings for the Redis lock, whose code for deadlines and claims is reused.
     pub lease: RedisSettings,
 }
 

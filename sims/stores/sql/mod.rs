@@ -17,8 +17,8 @@ pub(crate) use client::{SqlConnection, SqlDriver};
 pub use engine::{SessionEffect, SqlEngine, SqlRules, SqlSessionId};
 pub use rows::RowWrites;
 pub(crate) use server::{LocksKept, SqlServer, VERSION_SUFFIX};
+pub(crate) use settings::SQL_DESCRIPTOR;
 pub use settings::{Dialect, Isolation, PoolMode, SqlSettings, StandbyMode};
-pub(crate) use settings::{LONGEST_COMMIT, SQL_DESCRIPTOR};
 pub use statement::{
     LockScope, NamedLock, RowCondition, RowStatement, RowValues, SqlAnswer, SqlError, SqlRow, SqlTime,
     Statement,

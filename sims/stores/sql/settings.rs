@@ -6,9 +6,6 @@ use crate::data_sheet::unused::Unused;
 use fencepost_model::property_name::is_operation_property;
 use fencepost_model::{Claim, Descriptor, MachineSpec, Settings, Span};
 
-/// The commit duration that tolerance formulas assume: the longest sync of the default disk.
-pub(crate) const LONGEST_COMMIT: Span = Span::from_millis(20);
-
 words! {
     /// The product whose behaviour the server has.
     pub enum Dialect {

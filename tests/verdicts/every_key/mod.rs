@@ -3,7 +3,7 @@
 //! The keys come from the tables that the readers use, so a new key is tested without being listed here. If it needs
 //! sample values, its test fails until it has them.
 
-mod advice;
+mod job_file;
 mod scenario;
 mod settings;
 

@@ -3,7 +3,7 @@
 use super::assert_none;
 use crate::support::{CATALOGUE, is_long, run_plan};
 use fencepost_model::{
-    ClaimContext, Distribution, SettingKind, SettingSpec, SettingValue, Span, ToleranceContext, UnusedValue,
+    ClaimContext, Distribution, SettingKind, SettingSpec, SettingValue, Span, UnusedValue,
 };
 use fencepost_scenario::{Scenario, Vocabulary, parse};
 use std::cell::OnceCell;
@@ -130,7 +130,7 @@ impl Configuration {
         self.scenario.variants[0].unused.iter().find(|unused| unused.key == key)
     }
 
-    /// What the lock promises and tolerates, for short and for long work.
+    /// The lock's promises, for short and for long work.
     fn data_sheet(&self) -> String {
         let (variant, mut workload) = (&self.scenario.variants[0], self.scenario.plan("it", 0).workload);
         let (lock, settings) = (&variant.descriptor, &variant.settings);
@@ -139,9 +139,7 @@ impl Configuration {
         for hold in [Span::from_secs(1), Span::from_secs(3600)] {
             workload.hold = Distribution::constant(hold);
             let context = ClaimContext { settings, gate: variant.gate, workload: &workload };
-            let (round_trip, retransmit) = (Span::from_millis(5), Span::from_millis(200));
-            let tolerances = lock.tolerances_for(&ToleranceContext { context, round_trip, retransmit });
-            text += &format!("{:?}", (lock.claims_for(&context), tolerances));
+            text += &format!("{:?}", lock.claims_for(&context));
         }
         text
     }

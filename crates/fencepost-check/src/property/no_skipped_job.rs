@@ -1,11 +1,14 @@
-//! `no-skipped-job`: each job that was due is done, and each call that was claimed is made.
+//! `no-skipped-job`: each job that was due is done, each call that was claimed is made, and work that must not be
+//! interrupted keeps its lock.
 //!
 //! No lock claims this property. It shows the price of the cures that never do a job twice.
 
 use super::{EventSource, Property, RunEnd};
+use crate::state::Boundary;
 use crate::{Findings, LockState, Rules};
 use fencepost_model::{
-    Access, EndOfRun, Event, Evidence, Instant, Roster, TenureId, UnclearReason, UseCase, property_name,
+    Access, BeliefEnd, ClientEvent, EndOfRun, Event, EventKind, Evidence, Instant, LeaseFlaw, Roster,
+    TenureId, UnclearReason, UseCase, property_name,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -24,14 +27,20 @@ impl Property for NoSkippedJob {
     }
 
     fn offered(&self, _: &Rules, roster: &Roster) -> bool {
-        matches!(roster.use_case, Some(UseCase::Tick | UseCase::ClaimFirst))
+        matches!(roster.use_case, Some(UseCase::Tick | UseCase::ClaimFirst | UseCase::Uninterrupted))
     }
 
-    fn subscribes_to(&self, source: EventSource, _: &Roster) -> bool {
-        source == EventSource::Resource
+    fn subscribes_to(&self, source: EventSource, roster: &Roster) -> bool {
+        match roster.use_case {
+            Some(UseCase::Uninterrupted) => matches!(source, EventSource::Owner | EventSource::Tenure),
+            _ => source == EventSource::Resource,
+        }
     }
 
-    fn observe(&mut self, event: &Event, _: &LockState, _: &mut Findings) {
+    fn observe(&mut self, event: &Event, state: &LockState, findings: &mut Findings) {
+        if state.roster().use_case == Some(UseCase::Uninterrupted) {
+            return check_interruption(event, state, findings);
+        }
         match event.accepted() {
             Some((.., Access::Charge { job, .. })) => _ = self.called.insert(job),
             Some((_, tenure, _, access)) => {
@@ -56,6 +65,27 @@ impl Property for NoSkippedJob {
             }
         }
     }
+}
+
+/// Reports a holder that gives up its lock, or whose grant ends while it works.
+fn check_interruption(event: &Event, state: &LockState, findings: &mut Findings) {
+    let is_held = |id: TenureId| state.tenure(id).is_some_and(|tenure| tenure.belief.is_open());
+    let id = match (&event.kind, state.changes().grant) {
+        (
+            EventKind::Client(ClientEvent::BeliefEnded {
+                tenure,
+                why: BeliefEnd::Lost | BeliefEnd::DeadlinePassed,
+            }),
+            _,
+        ) => *tenure,
+        (_, Some((id, Boundary::End))) if is_held(id) => id,
+        _ => return,
+    };
+    let Some(tenure) = state.tenure(id) else { return };
+    let since = tenure.belief.since.unwrap_or(event.at);
+    let flaw = LeaseFlaw::EndedEarly;
+    let evidence = Evidence::Lease { lock: tenure.lock, tenure: id, owner: tenure.owner(), flaw, since };
+    findings.violated(state, evidence, &[id]);
 }
 
 /// The first scheduled job that was due, and has not run.

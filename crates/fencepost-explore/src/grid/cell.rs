@@ -42,6 +42,8 @@ pub struct Cell {
     pub longest_outage: Option<(Span, u64)>,
     /// The longest outage in the random runs and the search; `None` if they have not measured it.
     pub outage: Option<Outage>,
+    /// Whether the lock stayed taken in any run, long after its faults.
+    pub is_stuck: bool,
     /// The kinds of faults that have no target in this lock, although others struck.
     pub spared: Vec<String>,
     /// `None` if the stored run is too old to have it.
@@ -172,6 +174,7 @@ impl Cell {
             failures: Harm::all().filter_map(failure).collect(),
             doubt: doubt(row, is_repeatable),
             outage: outage(row, &harms),
+            is_stuck: is_stuck(row),
             not_offered: optional.iter().filter(|(_, names)| lacks(names)).map(|(harm, _)| *harm).collect(),
             sized: harms.sized,
             margin,
@@ -228,11 +231,13 @@ impl Cell {
     }
 }
 
-fn outage(row: &StoredRow, harms: &RunHarms) -> Option<Outage> {
+fn is_stuck(row: &StoredRow) -> bool {
     let mut found = row.search.iter().flat_map(|search| &search.found);
-    let is_stuck =
-        row.property(PROGRESS).is_some_and(|it| it.broken > 0) || found.any(|it| it.property == PROGRESS);
-    if is_stuck && row.head.job.is_some_and(|job| job.lease.is_none()) {
+    row.property(PROGRESS).is_some_and(|it| it.broken > 0) || found.any(|it| it.property == PROGRESS)
+}
+
+fn outage(row: &StoredRow, harms: &RunHarms) -> Option<Outage> {
+    if is_stuck(row) && row.head.job.is_some_and(|job| job.lease.is_none()) {
         return Some(Outage::Endless);
     }
     let in_search = row.search.as_ref().and_then(|search| search.longest_outage);

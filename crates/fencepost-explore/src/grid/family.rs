@@ -1,6 +1,7 @@
 //! Groups the scenarios of a grid by their faults, as the short table does.
 
 use super::{Cell, Column, Doubt, GridLock, GridTable, Harm};
+use crate::tolerance::LOST_REPLY_SCENARIO;
 use fencepost_model::{FaultImpact, FaultKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -26,12 +27,37 @@ fencepost_model::named! {
         Pause = "pause",
         /// any other fault, or several kinds together
         Other = "other faults",
+        /// the servers refuse connections, and keep their data
+        Refused = "refused",
+        /// a message is lost, and its connection breaks
+        LostReply = "lost reply",
+        /// the servers cannot be reached by a holder that has to keep its lock
+        KeptLock = "kept lock",
     }
 }
 
 impl FaultFamily {
-    /// The only scenario of the family `Drift`. In other suites a drift counts as clock skew, which their JSON relies on.
-    pub const DRIFT_SCENARIO: &str = "job-drift";
+    /// The family of one of a job's scenarios, if its faults do not tell it. In other suites a drift counts as clock skew,
+    /// which their JSON relies on.
+    fn of_job_scenario(id: &str) -> Option<FaultFamily> {
+        match id {
+            "job-drift" => Some(FaultFamily::Drift),
+            "job-refused" => Some(FaultFamily::Refused),
+            LOST_REPLY_SCENARIO => Some(FaultFamily::LostReply),
+            "job-keeps-lock-cut" | "job-keeps-lock-refused" => Some(FaultFamily::KeptLock),
+            _ => None,
+        }
+    }
+
+    /// Whether a job has these scenarios only if its file asks about them.
+    pub const fn is_on_request(self) -> bool {
+        matches!(self, FaultFamily::Refused | FaultFamily::LostReply | FaultFamily::KeptLock)
+    }
+
+    /// Whether `[floor.data]` and `[floor.two-holders]` have a key for it.
+    pub fn has_key(self) -> bool {
+        self != FaultFamily::Drift && !self.is_on_request()
+    }
 
     /// Its name in a job file.
     pub fn key(self) -> String {
@@ -50,6 +76,9 @@ impl FaultFamily {
     }
 
     pub fn of_column(table: &GridTable, index: usize) -> FaultFamily {
+        if let Some(family) = FaultFamily::of_job_scenario(&table.columns[index].scenario.id) {
+            return family;
+        }
         let mut cells = table.locks.iter().filter_map(|lock| lock.cells[index].as_ref());
         let cuts_off_data = cells.any(|cell| cell.job.is_some_and(|job| job.write_timeout.is_some()));
         let families =
@@ -57,9 +86,6 @@ impl FaultFamily {
         match Vec::from_iter(families)[..] {
             [] => FaultFamily::None,
             [FaultFamily::Partition] if cuts_off_data => FaultFamily::LateWrite,
-            [FaultFamily::Skew] if table.columns[index].scenario.id == FaultFamily::DRIFT_SCENARIO => {
-                FaultFamily::Drift
-            }
             [only] => only,
             _ => FaultFamily::Other,
         }
@@ -70,6 +96,15 @@ impl FaultFamily {
 pub fn weakest<'a>(cells: &[&'a Cell], harm: Harm) -> Option<&'a Cell> {
     let harmed = cells.iter().copied().filter(|cell| cell.failure(harm).is_some());
     harmed.min_by_key(|cell| cell.margin_of(harm).map(|(margin, _)| margin.rank()))
+}
+
+impl Column {
+    /// Whether the lock's servers stay up in this scenario, and every job has it.
+    pub fn counts_for_outage(&self) -> bool {
+        let is_on_request =
+            FaultFamily::of_job_scenario(&self.scenario.id).is_some_and(FaultFamily::is_on_request);
+        !self.scenario.hits_servers && !is_on_request
+    }
 }
 
 impl GridTable {
@@ -83,8 +118,7 @@ impl GridTable {
     /// The cell with the longest outage of a lock while its servers are up; `None` if none was measured. Of outages that
     /// read the same, it is the first. An outage of the servers would mostly show how long their faults last.
     pub fn longest_outage<'a>(&'a self, lock: &'a GridLock) -> Option<(&'a Column, &'a Cell)> {
-        let columns =
-            self.columns.iter().zip(&lock.cells).filter(|(column, _)| !column.scenario.hits_servers);
+        let columns = self.columns.iter().zip(&lock.cells).filter(|(column, _)| column.counts_for_outage());
         let mut cells = columns.filter_map(|(column, cell)| Some((column, cell.as_ref()?)));
         let longest = cells.clone().filter_map(|(_, cell)| cell.outage).max()?.to_string();
         cells.find(|(_, cell)| cell.outage.is_some_and(|it| it.to_string() == longest))

@@ -152,8 +152,6 @@ impl<'r, 'a> Scale<'r, 'a> {
             harm: &|it| it == property,
             sizes: Sizes::Between { least, most },
             precision: Precision::Within(self.options.resolution),
-            marks: &[],
-            seeks_upper_limit: true,
             is_attacked: true,
         };
         let limit = self.search(least).0.answer(question)?.limit;

@@ -27,7 +27,8 @@ pub(super) struct Tenures {
 }
 
 impl Tenures {
-    pub fn record(runner: &mut Runner<'_>, is_sampled: bool) -> Result<Tenures, String> {
+    pub fn record(runner: &mut Runner<'_>) -> Result<Tenures, String> {
+        let is_sampled = runner.is_sampled;
         let recipes = &RUNS[..if is_sampled { SAMPLED_RUNS } else { RUNS.len() }];
         let mut all = Vec::new();
         for (seed, &(speed, work, rivals)) in (0..).zip(recipes) {

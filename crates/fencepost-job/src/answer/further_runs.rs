@@ -119,7 +119,7 @@ fn tasks(answer: &RowAnswer, kind: JobKind, wanted: Wanted) -> Vec<Task> {
     // Without a check at the data, numbers that defeat each other would do harm in every run.
     tasks.extend((answer.contradictions.is_empty() || answer.limits.is_safe()).then_some(Task::Operate));
     if answer.cure_of.is_none() && answer.contradictions.is_empty() {
-        let columns = answer.limits.of_data().filter(|it| it.faults != FaultFamily::Drift);
+        let columns = answer.limits.of_data().filter(|it| it.faults.has_key());
         tasks.extend(columns.filter(|it| needs_fault(&it.tolerated)).map(|it| Task::Widen(it.faults)));
         tasks.extend((kind != JobKind::Tick).then_some(Task::ShortenOutage));
     }

@@ -3,9 +3,9 @@
 use super::{changed_lock, switches};
 use crate::fix::Fix;
 use crate::kind::JobKind;
-use crate::missing::{is_set_to, span_of};
 use crate::rows::JobRow;
 use crate::scenarios::times::{whole_seconds, work_under};
+use crate::settings::{is_set_to, span_of};
 use fencepost_model::{Commit, Gate, Span};
 use fencepost_scenario::{Adjustment, Cure, Job, Variant, Vocabulary};
 
@@ -118,6 +118,6 @@ fn with_least_hold(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
 }
 
 fn with_loss_notice(lock: &Variant, vocabulary: &Vocabulary) -> Option<Variant> {
-    let mut changed = switches(lock).into_iter().filter_map(|it| changed_lock(lock, &[it], vocabulary));
+    let mut changed = switches(lock).into_iter().filter_map(|it| changed_lock(lock, &it, vocabulary));
     changed.find(|it| it.features().loss_notice && !lock.features().loss_notice && it.lease() == lock.lease())
 }

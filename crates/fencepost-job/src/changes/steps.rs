@@ -37,7 +37,7 @@ impl<'a> Steps<'a> {
         let longer_lease = self.row.lock.lease().and_then(|lease| self.with_lease(lease + lease));
         let others = self.with_times(size, |time| vec![time + time, Span(time.0 / 2)]);
         let times = Vec::from_iter(longer_lease.into_iter().chain([patient]).chain(others));
-        let switches = switches(&self.row.lock).into_iter().filter_map(|it| self.with(&[it])).collect();
+        let switches = switches(&self.row.lock).into_iter().filter_map(|it| self.with(&it)).collect();
         self.distinct(if size == Span::ZERO { [switches, times] } else { [times, switches] }.concat())
     }
 
@@ -88,14 +88,14 @@ impl<'a> Steps<'a> {
     fn with_times(&self, near: Span, values: impl Fn(Span) -> Vec<Span>) -> Vec<JobRow> {
         let mut times = time_options(&self.row.lock);
         times.sort_by_key(|it| u128::from(near.max(it.now).0) * 100 / u128::from(near.min(it.now).0.max(1)));
-        let changes = times.iter().flat_map(|it| {
-            values(it.now).into_iter().map(|then| SuggestedChange::of(&it.name, it.now, then))
-        });
-        changes.filter_map(|change| self.with(&[change])).collect()
+        let changes = times
+            .iter()
+            .flat_map(|it| values(it.now).into_iter().map(|then| SuggestedChange::of(&it.name, then)));
+        changes.filter_map(|change| self.with(&change)).collect()
     }
 
-    pub fn with(&self, changes: &[SuggestedChange]) -> Option<JobRow> {
-        self.with_lock(changed_lock(&self.row.lock, changes, self.vocabulary)?)
+    pub fn with(&self, change: &SuggestedChange) -> Option<JobRow> {
+        self.with_lock(changed_lock(&self.row.lock, change, self.vocabulary)?)
     }
 
     /// The longer leases that may widen a margin by `deficit`, the shortest first.

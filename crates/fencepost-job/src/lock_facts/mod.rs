@@ -65,14 +65,12 @@ impl LockFacts {
     /// The facts that need no further runs.
     pub(crate) fn of_table(job: &SearchedJob<'_>, row: &JobRow) -> LockFacts {
         let (descriptor, settings) = (&row.lock.descriptor, &row.lock.settings);
-        let mut cells = job.table.columns.iter().zip(&job.in_grid(row).cells);
-        let death = cells.find(|(column, _)| column.scenario.id == JobScenario::HolderDies.word());
         LockFacts {
             servers: row.lock.server_count(),
             quorum: (descriptor.quorum)(settings) as u64,
             design: (descriptor.design)(settings),
             tokens: Tokens::of(job, row),
-            dead_holder: death.and_then(|(_, cell)| cell.as_ref()?.outage),
+            dead_holder: job.cell(row, JobScenario::HolderDies).and_then(|cell| cell.outage),
             server_loss: None,
             cost: None,
         }

@@ -62,9 +62,9 @@ impl LockLimits {
         self.columns.iter().filter(|it| it.harm == GuardedHarm::Data)
     }
 
-    /// The columns that a job file can have floors for. A floor is a time, so there is none for a drift.
+    /// The columns that `[floor.data]` and `[floor.two-holders]` can have floors for.
     pub fn guarded(&self) -> impl Iterator<Item = &ColumnLimit> {
-        self.columns.iter().filter(|it| it.faults != FaultFamily::Drift)
+        self.columns.iter().filter(|it| it.faults.has_key())
     }
 
     pub fn is_safe(&self) -> bool {

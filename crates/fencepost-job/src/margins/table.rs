@@ -5,7 +5,8 @@ use super::what_if::{Tolerated, WhatIf};
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::{
-    Cell, Column, FaultFamily, Grid, GridLock, GridSearchOptions, GridTable, RunHarms, WorstRuns, search_rows,
+    Cell, Column, Doubt, FaultFamily, Grid, GridLock, GridSearchOptions, GridTable, RunHarms, WorstRuns,
+    search_rows,
 };
 use fencepost_model::Plan;
 use fencepost_sweep::store::{Finished, Head, Store, StoredRow, StoredSearch, StoredSweep};
@@ -147,6 +148,12 @@ impl<'a> SearchedJob<'a> {
             .iter()
             .find(|it| it.head.variant == row.lock.name)
             .expect("each scenario of a job has every row")
+    }
+
+    /// `None` if the job lacks this scenario, or its faults have no target.
+    pub(crate) fn cell(&self, row: &JobRow, scenario: JobScenario) -> Option<&Cell> {
+        let index = self.table.columns.iter().position(|column| column.scenario.id == scenario.word())?;
+        self.in_grid(row).cells[index].as_ref().filter(|cell| cell.doubt != Some(Doubt::NoTarget))
     }
 
     /// Searches the scenarios of a family that had the harm with the `changed` row, the weakest first. If the harm is gone

@@ -5,8 +5,8 @@ use super::times::{LEAST_FAULT, LONG_LEASE, Times, percent};
 use super::writer::{FaultTable, ScenarioWriter, Schedule, at, count, every, on, range, time};
 use crate::kind::JobKind;
 use crate::rows::{JobRow, USUAL_WORKLOAD};
-use fencepost_model::{Budget, Span, WorkloadPlan};
-use fencepost_scenario::Vocabulary;
+use fencepost_model::{Budget, Span, UseCase, WorkloadPlan};
+use fencepost_scenario::{Variant, Vocabulary};
 use toml_edit::Array;
 
 /// The search does most of the work. The random runs check it, and give the charts.
@@ -16,6 +16,8 @@ const STEPS_PER_MILLISECOND: u64 = 4;
 
 /// The largest drift, in parts per million. Linux lets a time daemon slew a clock by up to a tenth (`adjtimex`).
 pub const LARGEST_DRIFT: u64 = 100_000;
+/// The longest time by which a replica is behind.
+pub(crate) const LARGEST_LAG: Span = Span::from_millis(400);
 
 fencepost_model::named! {
     /// A scenario of a job. Its word is the name of its file, and its meaning is its title.
@@ -47,6 +49,14 @@ fencepost_model::named! {
         Split = "job-split",
         /// Short work, without a fault
         Cost = "job-cost",
+        /// The servers refuse connections
+        ServersRefuse = "job-refused",
+        /// A reply is lost
+        ReplyLost = "job-lost-reply",
+        /// A holder has to keep its lock, and loses the servers
+        KeptWhileLost = "job-keeps-lock-cut",
+        /// A holder has to keep its lock, and the servers refuse connections
+        KeptWhileRefused = "job-keeps-lock-refused",
     }
 }
 
@@ -68,7 +78,7 @@ impl JobScenario {
                 own.workload.insert("skip-idle", false.into());
             }
             let differs = times != all[0] || row.workload() != rows[0].workload();
-            file.add_lock(&row.simulated(), differs.then_some(own), vocabulary);
+            file.add_lock(&self.lock_of(row), differs.then_some(own), vocabulary);
         }
         file.into_text()
     }
@@ -83,11 +93,42 @@ impl JobScenario {
         }
     }
 
+    /// Whether a job has this scenario only if a floor or a measurement of its file needs it.
+    pub(crate) fn is_on_request(self) -> bool {
+        self.refuses() || self.keeps_lock() || self == JobScenario::ReplyLost
+    }
+
+    fn refuses(self) -> bool {
+        matches!(self, JobScenario::ServersRefuse | JobScenario::KeptWhileRefused)
+    }
+
+    fn keeps_lock(self) -> bool {
+        matches!(self, JobScenario::KeptWhileLost | JobScenario::KeptWhileRefused)
+    }
+
+    fn lock_of(self, row: &JobRow) -> Variant {
+        let mut lock = row.simulated();
+        // Servers refuse connections because their processes restart. The loss of their data is another scenario.
+        if self.refuses() && lock.settings.get("persistence").is_some() {
+            lock.settings.set("persistence", "aof-always".into());
+        }
+        // Its workload updates a register, for which holders have to come one at a time.
+        if self.keeps_lock() && lock.is_semaphore() {
+            lock.settings.set("permits", 1.into());
+        }
+        lock
+    }
+
     fn skips_idle(self, times: Times) -> bool {
         self != JobScenario::Cost && times.lease.max(times.work) > LONG_LEASE
     }
 
     fn schedule(self, row: &JobRow, times: Times) -> Schedule {
+        if self.keeps_lock() {
+            let mut schedule = self.continuous(times);
+            schedule.workload.insert("use", UseCase::Uninterrupted.word().into());
+            return schedule;
+        }
         // The short work of the scenario for costs is about the lock, and fits no schedule.
         if row.kind() != JobKind::Tick || self == JobScenario::Cost {
             let mut schedule = self.continuous(times);
@@ -144,7 +185,19 @@ impl JobScenario {
             HolderDies => early("power-cut", keys! { "who": "holder" }),
             HolderCutOff => early("partition", keys! { "who": "holder", "hold": size }),
             HolderPauses => early("pause", keys! { "who": "holder", "hold": size }),
-            ServersLost => early("partition", keys! { "who": "c1", "from": "servers", "hold": size }),
+            ServersRefuse | KeptWhileRefused => {
+                early("kill", keys! { "who": "servers", "restart-after": size })
+            }
+            ReplyLost => {
+                vec![FaultTable {
+                    when: None,
+                    kind: "message",
+                    keys: keys! { "kind": "acquire-reply", "lose": true },
+                }]
+            }
+            ServersLost | KeptWhileLost => {
+                early("partition", keys! { "who": "c1", "from": "servers", "hold": size })
+            }
             LeaderPauses => early("pause", keys! { "who": "server", "hold": size }),
             Split => early("partition", keys! { "who": "leader-side", "shape": "two-sides", "hold": size }),
             ClientsSkewed => {
@@ -171,7 +224,7 @@ impl JobScenario {
 /// Replication becomes slow at the first `event`. The leader is cut off just after the second.
 fn lag(times: Times, event: &str) -> Vec<FaultTable> {
     let Times { struck_work, largest_fault, start, .. } = times;
-    let lag = range(Span::from_millis(10), Span::from_millis(400));
+    let lag = range(Span::from_millis(10), LARGEST_LAG);
     let lasts = time(struck_work + start + start);
     let delay = keys! { "who": "followers", "direction": "to", "by": lag, "hold": lasts };
     let others = Array::from_iter(["followers", "servers", "clients"]);

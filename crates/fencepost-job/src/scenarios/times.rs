@@ -1,8 +1,8 @@
 //! The times of a job's scenarios.
 
 use crate::kind::JobKind;
-use crate::missing::span_of;
 use crate::rows::USUAL_LEASE;
+use crate::settings::span_of;
 use fencepost_model::Span;
 use fencepost_scenario::{Job, Variant};
 

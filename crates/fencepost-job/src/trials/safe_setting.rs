@@ -41,7 +41,7 @@ impl Widener<'_> {
         let vocabulary = self.job.what_if.catalogue.vocabulary();
         let steps = Steps::of(self.row, &vocabulary);
         let changes = switches(&self.row.lock).into_iter();
-        let changed = changes.filter_map(|change| Some((steps.with(std::slice::from_ref(&change))?, change)));
+        let changed = changes.filter_map(|change| Some((steps.with(&change)?, change)));
         let promising =
             changed.filter(|(row, _)| failing.iter().all(|plan| self.helps(row, plan, is_spared)));
         let safe = promising.take(MOST_SEARCHES).find(|(row, _)| {

@@ -3,11 +3,15 @@
 use super::{CiFinding, RunVerdict};
 use crate::formatting::{counted, distinct, list};
 use crate::grid::margin::{size, tolerated};
+use crate::hazard_floors;
 use crate::paint::{BAD, GOOD, UNCLEAR, paint};
 use crate::setting_changes::{changes_in_words, way_back};
 use crate::width::wrapped;
-use fencepost_job::guard::{GuardResult, Loss, Notice, NoticeLevel, Place, Regression};
-use fencepost_job::{ColumnLimit, Tolerated};
+use fencepost_job::Tolerated;
+use fencepost_job::guard::{
+    FloorVerdict, GuardResult, HazardFloor, Loss, Notice, NoticeLevel, Place, Regression,
+};
+use fencepost_model::FaultKind;
 use fencepost_sweep::store::{SettingChange, quoted};
 use fencepost_sweep::{Exit, RowStatus};
 
@@ -28,17 +32,13 @@ pub(crate) fn headline(guard: &GuardResult, verdict: &RunVerdict<'_>) -> String 
 
 /// Everything but the improvements. A warning has the status `Ok`.
 pub(super) fn of_guard(guard: &GuardResult) -> Vec<CiFinding> {
-    let of_notice = |Notice { level, lock, place, text }: &Notice| {
-        let status = match level {
-            NoticeLevel::Failure => RowStatus::Unexpected,
-            NoticeLevel::Unclear => RowStatus::Unclear,
-            NoticeLevel::Warning => RowStatus::Ok,
-            NoticeLevel::Improvement => return None,
-        };
-        Some(CiFinding { status, ..finding(lock, place, text) })
-    };
-    let regressions = guard.regressions.iter().map(|it| of_regression(&guard.file, it));
-    let mut all = Vec::from_iter(regressions.chain(guard.notices.iter().filter_map(of_notice)));
+    let mut all = Vec::from_iter(guard.regressions.iter().map(|it| of_regression(&guard.file, it)));
+    all.extend(guard.hazard_floors.iter().filter_map(of_hazard_floor));
+    for Notice { level, lock, place, text } in &guard.notices {
+        if *level != NoticeLevel::Improvement {
+            all.push(CiFinding { status: level.status(), ..finding(lock, place, text) });
+        }
+    }
     all.sort_by_key(|it| std::cmp::Reverse(it.status));
     all
 }
@@ -57,6 +57,18 @@ fn finding(lock: &str, Place { file, line, key }: &Place, title: &str) -> CiFind
     }
 }
 
+/// `None` if the floor is kept.
+fn of_hazard_floor(floor: &HazardFloor) -> Option<CiFinding> {
+    let status = floor.verdict.level()?.status();
+    let mut found =
+        CiFinding { status, ..finding(&floor.lock, &floor.place, &hazard_floors::verdict(floor)) };
+    if let (FloorVerdict::Broken, Some(cell)) = (floor.verdict, &floor.cell) {
+        found.text = story(&cell.tolerated, &cell.story);
+        found.next = format!("fencepost replay {}", quoted(&cell.case));
+    }
+    Some(found)
+}
+
 fn of_regression(
     file: &str,
     Regression { lock, changes, place, losses, restoring_lease }: &Regression,
@@ -68,7 +80,7 @@ fn of_regression(
     let mut lines = Vec::from_iter(losses.iter().map(loss_in_words));
     // A pause makes the plainest story, and is the last column.
     let told = losses.iter().rfind(|it| it.now.harm == losses[0].now.harm).map(|it| &it.now);
-    lines.extend(told.map(story));
+    lines.extend(told.map(|it| story(&it.tolerated, &it.story)));
     let lease = restoring_lease.map(|lease| format!("take a lease of {lease}"));
     let ways = Vec::from_iter((!changes.is_empty()).then(|| way_back(changes)).into_iter().chain(lease));
     lines.extend((!ways.is_empty()).then(|| format!("To restore it, {}.", ways.join(", or "))));
@@ -85,13 +97,15 @@ fn of_regression(
     CiFinding { text: lines.join("\n"), next, ..finding(lock, place, &title) }
 }
 
-fn story(column: &ColumnLimit) -> String {
-    let fault = match &column.tolerated {
+fn story(tolerated: &Tolerated, sentence: &str) -> String {
+    let fault = match tolerated {
+        // The size of lost messages is their number.
+        Tolerated::Margin(margin) if margin.fault.as_deref() == Some(FaultKind::Message.word()) => None,
         Tolerated::Margin(margin) => margin.fault.as_ref().zip(margin.breaks.map(|it| size(margin, it))),
         _ => None,
     };
     let fault = fault.map(|(fault, size)| format!("after a {fault} of {size}, ")).unwrap_or_default();
-    format!("Story: {fault}{}.", column.story)
+    format!("Story: {fault}{sentence}.")
 }
 
 fn loss_in_words(Loss { now, before, floor }: &Loss) -> String {

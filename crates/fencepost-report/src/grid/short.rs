@@ -139,7 +139,7 @@ impl<'a> ShortGrid<'a> {
         self.columns.retain(|(family, cells)| is_news(*family, cells));
         for (outage, lock) in self.outages.iter_mut().zip(&table.locks) {
             let mut at_clients =
-                table.columns.iter().zip(&lock.cells).filter(|(it, _)| !it.scenario.hits_servers);
+                table.columns.iter().zip(&lock.cells).filter(|(it, _)| it.counts_for_outage());
             outage.take_if(|_| {
                 at_clients.any(|(_, cell)| cell.as_ref().is_some_and(|it| it.searched.is_none()))
             });
@@ -173,10 +173,17 @@ impl<'a> ShortGrid<'a> {
     }
 }
 
-/// Two columns are left out if they are safe for every lock.
+/// Some columns are left out if they are safe for every lock.
 fn is_news(family: FaultFamily, cells: &[ShortCell<'_>]) -> bool {
     let is_not_safe = |cell: &ShortCell<'_>| cell.tone != Tone::Good && cell.text != PENDING;
-    !matches!(family, FaultFamily::None | FaultFamily::Drift) || cells.iter().any(is_not_safe)
+    match family {
+        // Its faults are those of `Partition` and `Refused`, and its own harm is told beside its floor.
+        FaultFamily::KeptLock => false,
+        FaultFamily::None | FaultFamily::Drift | FaultFamily::Refused | FaultFamily::LostReply => {
+            cells.iter().any(is_not_safe)
+        }
+        _ => true,
+    }
 }
 
 /// `None` if the cell has no margin, or breaks without its fault too.

@@ -34,7 +34,7 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
         UseCase::Scheduler | UseCase::Tick => repeated("job", "ran"),
         UseCase::Create => repeated("record", "inserted"),
         UseCase::ResumableSteps => repeated("step", "did"),
-        UseCase::ReadBeforeLock => overwritten("update"),
+        UseCase::ReadBeforeLock | UseCase::Uninterrupted => overwritten("update"),
         UseCase::Repeatable | UseCase::ClaimFirst | UseCase::Call | UseCase::ClaimCallRecord => None,
         UseCase::CacheRefill => repeated("cache value", "computed"),
         UseCase::Pool | UseCase::Recursive | UseCase::Downgrade | UseCase::Upgrade => None,

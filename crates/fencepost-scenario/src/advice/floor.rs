@@ -36,11 +36,6 @@ pub(super) fn floor(section: &Section<'_>, errors: &mut Diagnostics) -> Vec<Requ
     required.collect()
 }
 
-/// Reads `keeps-lock`, which is no hazard of its own: it asks more of `unreachable` than that it does no harm.
-pub(super) fn keeps_lock(section: &Section<'_>, errors: &mut Diagnostics) -> Option<LeastTolerance> {
-    least(section, "keeps-lock", section.table.get("keeps-lock")?, errors)
-}
-
 pub(super) fn least(
     section: &Section<'_>,
     key: &str,

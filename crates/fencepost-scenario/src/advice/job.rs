@@ -170,7 +170,6 @@ fn lock(
 ) -> Option<JobLock> {
     let variant = variants::of_job_file(section, vocabulary, errors);
     let floors = section.section("floor", errors);
-    let keeps_lock_floor = floors.as_ref().and_then(|it| floor::keeps_lock(it, errors));
     let floor = floors.as_ref().map(|it| floor::floor(it, errors)).unwrap_or_default();
     let margins = floors.as_ref().map(|it| margins(it, errors)).unwrap_or_default();
     let longest_outage = floors.and_then(|it| it.span("outage", errors));
@@ -186,7 +185,6 @@ fn lock(
         headroom: shared.headroom,
         environment: shared.environment.clone(),
         floor,
-        keeps_lock_floor,
         implied: None,
         text: errors.text.clone(),
         lines,

@@ -1,7 +1,7 @@
 //! Reads advice files. They describe one lock with its settings, measurements from the place where
 //! it runs, and the tolerances that it must keep.
 //!
-//! Values that the file leaves out are `None` here. The search for headroom chooses a replacement.
+//! Values that the file leaves out are `None` here.
 
 mod environment;
 mod floor;
@@ -36,8 +36,6 @@ pub struct Advice {
     pub environment: Environment,
     /// The tolerances that the lock must keep, in the order of the file.
     pub floor: Vec<RequiredTolerance>,
-    /// The outage in which a healthy holder must keep its lock: `keeps-lock` under `[floor]`.
-    pub keeps_lock_floor: Option<LeastTolerance>,
     /// The option or setting that gives the store a replica because the file states `failover.lag`.
     pub implied: Option<(&'static str, SettingValue)>,
     pub text: String,
@@ -57,15 +55,14 @@ impl Advice {
         self.line_of(&format!("settings.{setting}")).is_some()
     }
 
-    /// Whether the file says if the store has replicas.
-    pub fn states_replicas(&self) -> bool {
-        let is_stated = |key: &str| self.line_of(&format!("lock.{key}")).is_some() || self.overrides(key);
-        is_stated("replicas") || is_stated("replication")
+    /// Whether the file gives this option of the preset, or this setting.
+    pub fn states(&self, key: &str) -> bool {
+        self.line_of(&format!("lock.{key}")).is_some() || self.overrides(key)
     }
 
-    /// A copy of this advice file with another lock configuration.
-    pub fn with_variant(&self, variant: Variant) -> Advice {
-        Advice { variant, ..self.clone() }
+    /// Whether the file says if the store has replicas.
+    pub fn states_replicas(&self) -> bool {
+        self.states("replicas") || self.states("replication")
     }
 }
 

@@ -237,7 +237,7 @@ pub const FLOOR: TableSpec = TableSpec {
     name: "[floor]",
     about: "What the lock has to tolerate at least. `hold` means that no amount may do harm.",
     keys: &[
-        key("pause", TIME, ABSENT, "the longest pause of a holder that must do no harm"),
+        key("pause", TIME, ABSENT, "the longest pause of a holder or a server that must do no harm"),
         key(
             "unreachable",
             TIME,

@@ -108,7 +108,6 @@ mod tests {
     #[test]
     fn a_floor_has_every_hazard() {
         let mut words: Vec<&str> = fencepost_model::Hazard::ALL.iter().map(|(_, word, _)| *word).collect();
-        words.insert(2, "keeps-lock");
         words.extend(["data", "two-holders", "outage"]);
         assert_eq!(FLOOR.names(), words);
     }

@@ -5,11 +5,11 @@ use fencepost_model::property_name::{
     CAPACITY, COMPLETE, EXCLUSIVE_BELIEF, EXCLUSIVE_EFFECT, EXCLUSIVE_GRANT, FENCING, NO_LOST_UPDATE,
     NO_SKIPPED_JOB, OWNERSHIP, STABLE_READ,
 };
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 fencepost_model::named! {
     /// The word in a cell of the grid that says what broke, from worst to mildest.
-    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+    #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
     #[serde(rename_all = "kebab-case")]
     #[non_exhaustive]
     pub enum Harm {

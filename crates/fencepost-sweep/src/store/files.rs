@@ -40,7 +40,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Up to format 8, no answer says that a lock is local.
 /// Up to format 9, no plan has format 6, no run counts its jobs, no row has floors, and an approximate margin has a
 /// safe size.
-pub const STORE_FORMAT: u32 = 10;
+/// Up to format 10, no headroom and no floor directly under `[floor]` has its cell.
+pub const STORE_FORMAT: u32 = 11;
 
 /// The file `run.json`, which says what was run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -87,7 +87,7 @@ fn draw_use(Frame { dice, subject, .. }: &Frame<'_>, vocabulary: &Vocabulary) ->
         Some(UseCase::Upgrade) => 0,
         // These ask nothing of a lock that the others do not.
         Some(UseCase::Repeatable | UseCase::Create | UseCase::ResumableSteps) => 0,
-        Some(UseCase::ClaimFirst | UseCase::Tick | UseCase::ReadBeforeLock) => 0,
+        Some(UseCase::ClaimFirst | UseCase::Tick | UseCase::ReadBeforeLock | UseCase::Uninterrupted) => 0,
         Some(UseCase::Call | UseCase::ClaimCallRecord | UseCase::TransferWithId) => 0,
         Some(_) => 1,
         None if [IN_STEP, STATUS_CALLS].contains(&name) => 0,

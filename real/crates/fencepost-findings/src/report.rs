@@ -19,7 +19,7 @@ pub struct TryReport {
     pub findings: Vec<TryFinding>,
     /// A sentence with the longest pause that did no harm and the shortest that did.
     pub tolerance: Option<String>,
-    /// A sentence with the tolerance that the formula gives for the same lock.
+    /// A sentence with the tolerance that the simulation gives for the same lock.
     pub advised: Option<String>,
     /// The kinds of faults that were tried.
     pub tried: Vec<String>,

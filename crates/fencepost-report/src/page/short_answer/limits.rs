@@ -6,7 +6,7 @@ use crate::setting_changes::changes_in_words;
 use fencepost_explore::grid::{FaultFamily, GridTable};
 use fencepost_job::{GuardedHarm, JobAnswer, RowAnswer, ShorterOutage, Tolerated};
 
-pub(super) const NO_HELP: &str = "no setting was found that helps";
+const NO_HELP: &str = "no setting was found that helps";
 
 /// The lines of each named lock, with its name before the first. Lines that all locks share come last.
 pub(super) fn rows(table: &GridTable, job: &JobAnswer) -> Vec<(String, String)> {

@@ -31,7 +31,7 @@ use crate::grid::{settings, words};
 use choice::gate_of;
 use differences::Difference;
 use fencepost_explore::grid::{FaultFamily, GridTable};
-use fencepost_job::{FaultHeadroom, HazardFacts, JobAnswer, JobKind, Pick};
+use fencepost_job::{JobAnswer, JobKind, Pick, column_of};
 use fencepost_model::Gate;
 use fixes::Code;
 use lock_table::{Evidence, LEASE, LockTable};
@@ -233,6 +233,7 @@ impl<'a> ShortAnswer<'a> {
                 }),
             );
             self.parts[0] = Part::of("When can two clients hold the lock?", limits::of_two_holders(job));
+            self.parts.insert(0, Part::of(headroom::FLOORS, headroom::floors(guard)));
             return;
         }
         let limits = limits::rows(self.table, job);
@@ -300,9 +301,8 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
         all.extend(row.limits.of_data().filter_map(|column| {
             let (measured, safe) = (*job.measured.get(&column.faults)?, column.safe_size()?);
             let (name, faults) = (&row.name, column.faults.word());
-            let mut headroom =
-                row.headroom.iter().filter(|it| HazardFacts::of(it.hazard).column == Some(column.faults));
-            (measured > safe && !headroom.any(FaultHeadroom::is_enough)).then(|| {
+            let mut headroom = row.headroom.iter().filter(|it| column_of(it.hazard) == Some(column.faults));
+            (measured > safe && !headroom.any(|it| it.headroom.is_enough())).then(|| {
                 format!("Your measured {faults} of {} is beyond the margin of {name}.", as_set(measured))
             })
         }));

@@ -193,7 +193,7 @@ pub(crate) struct Options {
     /// Describe the damage in the words of this workload, such as `flash-sale` or `scheduler`
     #[arg(long, value_name = "NAME", help_heading = OUTPUT)]
     pub workload: Option<String>,
-    /// Preset of the lock library, to compare the result with its formula [default: recognised
+    /// Preset of the lock library, to compare the result with its simulation [default: recognised
     /// by its scripts]
     #[arg(long, value_name = "NAME", help_heading = OUTPUT)]
     pub preset: Option<String>,

@@ -1,9 +1,9 @@
-//! Generates advice files that combine all presets, locks, deployments and
+//! Generates job files that combine all presets, locks, deployments and
 //! environments.
 
 use std::fmt::Write;
 
-/// Deterministic choices for one generated advice file.
+/// Deterministic choices for one generated job file.
 struct Chooser {
     /// Encodes this file's combination of options as one mixed-radix number. Each call of `in_turn` removes
     /// one digit and uses it to choose an option.
@@ -196,7 +196,7 @@ const OTHER_LOCKS: &[&str] = &[
     "lock = { preset = 'pymysqllock', replication = 'none' }",
 ];
 
-/// Generates the advice file with this number. Some options exclude each other, so the parser may
+/// Generates the job file with this number. Some options exclude each other, so the parser may
 /// refuse it.
 pub fn generate_file(number: u64) -> String {
     let mut chooser = Chooser::of(number);
