@@ -1,12 +1,12 @@
-//! Tests that `compare` detects bugs that leave a lock safe but unusable. The bugs are planted in a
+//! Tests that `verify` finds bugs that leave a lock safe but unusable. The bugs are planted in a
 //! user-written lock that declares nothing about its renewal.
 
-use fencepost::compare;
 use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lease, Lock, Released, Status};
 use fencepost::model::{Mono, Span};
 use fencepost::redis::{self, RedisLock, RedisProof, RedisSettings};
 use fencepost::sim::SimEnv;
 use fencepost::stores::kv::SimKeyValue;
+use fencepost::{Exit, verify};
 use std::rc::{Rc, Weak};
 use std::sync::Arc;
 
@@ -90,7 +90,8 @@ impl Lock for RenewingLock {
 
 #[test]
 #[ignore = "needs the gate"]
-fn compare_finds_each_bug_and_nothing_else() {
+fn verify_finds_each_bug_and_nothing_else() {
+    let mut wrong = Vec::new();
     for (bug, expected) in [
         (Bug::None, None),
         (Bug::WaitsForLeaseAfterLostReply, Some("available")),
@@ -105,11 +106,13 @@ fn compare_finds_each_bug_and_nothing_else() {
             settings,
             bug,
         });
-        let result = compare("mine", system).seeds(0..4).run().unwrap();
-        // Ignore `deadlock-free`: with any lock that renews, even a correct one, a deadlock outlasts the
-        // lease.
-        let mut found = result.comparison.differences.iter().map(|difference| difference.property);
-        let found = found.find(|property| *property != "deadlock-free");
-        assert_eq!(found, expected, "{}", result.message);
+        let result = verify("mine", system).setting("ttl", "2s").effort(0.1).run().unwrap();
+        let exit = if expected.is_some() { Exit::Unexpected } else { Exit::AsExpected };
+        if result.exit != exit
+            || expected.is_some_and(|property| !result.message.contains(&format!("({property})")))
+        {
+            wrong.push(format!("expected {expected:?}:\n{}", result.message));
+        }
     }
+    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
 }

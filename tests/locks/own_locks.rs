@@ -9,7 +9,7 @@ use fencepost::model::Descriptor;
 use fencepost::redis::{self, Keys, RedisLock, RedisSettings};
 use fencepost::sim::{NoProjection, SimEnv, SimSystem};
 use fencepost::stores::kv::SimKeyValue;
-use fencepost::{PropertyResult, Trial, compare, scenario};
+use fencepost::{PropertyResult, Trial, scenario};
 use fencepost_catalogue::EnabledDefects;
 use std::path::Path;
 use std::process::Command;
@@ -89,7 +89,7 @@ fn a_data_sheet_can_be_replaced() {
     assert!(result.row.properties().all(|(_, opinion)| opinion != PropertyResult::BrokeInsideClaims));
 }
 
-/// A bug that breaks many scenarios is reported once, with its cause and a command to reproduce it.
+/// A bug that shows in many runs is reported once.
 #[test]
 fn a_bug_is_reported_once() {
     let careless = redis::system(|env, store, settings: RedisSettings| {
@@ -97,11 +97,9 @@ fn a_bug_is_reported_once() {
         let defects = EnabledDefects::named(redis::DESCRIPTOR.defects, &bug);
         RedisLock::new(env, store, settings.with(defects))
     });
-    let result = compare("mine", careless).seeds(0..5).run().unwrap();
-    let [difference] = &result.comparison.differences[..] else { panic!("{}", result.message) };
-    assert_eq!(difference.property, "ownership", "{}", result.message);
-    assert!(difference.rows.len() > 1, "{}", result.message);
-    assert!(result.message.contains("cargo run -- replay "), "{}", result.message);
+    let result = fencepost::verify("mine", careless).setting("ttl", "2s").effort(0.1).run().unwrap();
+    assert_eq!(result.exit, fencepost::Exit::Unexpected, "{}", result.message);
+    assert_eq!(result.message.matches("(ownership)").count(), 1, "{}", result.message);
 }
 
 /// The first steps of a newcomer: create a project from the template, outside the checkout, and run

@@ -112,7 +112,7 @@ fn the_page_compares_shared_designs_and_lists_other_questions() {
     project.run("run pause-past-lease acquire-reply-lost --seeds 3 --html questions.html");
     let page = project.read("questions.html");
     assert!(page.contains("A holder pauses past its lease"));
-    assert!(!page.contains("locks are not safe") && !page.contains("id=\"recommendation\""));
+    assert!(!page.contains("The data is") && !page.contains("The weakest design"));
 }
 
 #[test]

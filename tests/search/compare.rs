@@ -176,9 +176,7 @@ fn wrong_numbers_and_names_are_refused_and_nothing_is_written() {
 
 #[test]
 #[ignore = "needs the gate"]
-fn a_lock_of_ones_own_takes_the_numbers_of_a_job_but_not_beside_with() {
+fn a_lock_of_ones_own_takes_the_numbers_of_a_job() {
     let project = TempProject::with_planted_locks("unused.toml", "");
-    project.run("compare --with redis").expect(254, &["several locks of your own"]);
-    project.run("compare mine --with redis --lease 2s").expect(254, &["`--with`"]);
     project.run("compare mine --lease 2s").expect(0, &["\nmine ", "pause > 1.5 s"]);
 }

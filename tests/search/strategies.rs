@@ -253,16 +253,16 @@ fn an_untested_fault_is_not_reported_as_safe() {
     assert_eq!(broken(1_000_000), 0, "pauses of a millisecond do not");
 }
 
-/// If a run has several pauses and any one of them alone causes the violation, the analysis calls none of
-/// them necessary. It names one as sufficient.
+/// If a run has several pauses and any one of them alone causes the violation, the analysis names one, and no pause gets
+/// two answers.
 #[test]
-fn one_of_several_pauses_is_sufficient_but_not_necessary() {
+fn one_of_several_sufficient_pauses_is_named() {
     let case = "pause-past-lease/plain@0";
     let found = necessary(&CATALOGUE, &INDEX, case, Some(property_name::EXCLUSIVE_BELIEF), Runtime::best());
     let Ok(found) = found else { panic!("{case} breaks belief") };
-    assert!(found.faults.len() > 1 && found.faults.iter().all(|need| need.need == Necessity::No));
-    let [sufficient] = &found.enough[..] else { panic!("{:?}", found.enough) };
-    assert!(matches!(sufficient.need, Necessity::Yes(Some(_))), "{sufficient:?}");
+    let needed = Vec::from_iter(found.faults.iter().filter(|it| it.need != Necessity::No));
+    assert!(found.faults.len() > 1, "{found:?}");
+    assert!(matches!(needed[..], [pause] if matches!(pause.need, Necessity::Yes(Some(_)))), "{found:?}");
 }
 
 /// Each assumption of `exclusive-belief` is needed: a fault that exceeds it causes a violation.

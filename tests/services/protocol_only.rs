@@ -4,7 +4,7 @@ use super::{Trial, blame};
 use fencepost::lock::{AcquireRequest, Acquired, Env, Extended, Grant, Lock, Released, Reply};
 use fencepost::model::{Mono, ProcessId, Refusal, Span, Verdict};
 use fencepost::sim::{DeathCause, MessageLabel, ReplyTo, Server, ServerContext, Service, SimEnv, StartKind};
-use fencepost::{ComparedLocks, Exit, RunRequest, ScenarioIndex, Seeds, Selection, StopFlag, SweepOptions};
+use fencepost::{Exit, RunRequest, ScenarioIndex, Selection};
 use std::any::Any;
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -174,24 +174,22 @@ fn a_token_that_is_missing_makes_the_run_unclear() {
 }
 
 #[test]
-fn it_can_be_compared_with_each_main_lock_even_under_the_name_of_a_variant() {
+fn it_can_be_compared_even_under_the_name_of_a_variant() {
     let careless = lease(Twist { checks_owner: false, ..SOUND });
     let catalogue = fencepost::catalogue().with("lease", lease(SOUND)).with("careless", careless);
     let index = ScenarioIndex::built_in(&catalogue);
-    for (asked, reference) in [(None, "redis"), (Some("quorum"), "paxos"), (Some("raft"), "raft")] {
-        let locks = ComparedLocks::resolve(&catalogue, &index, Some("lease"), asked).unwrap();
-        assert_eq!(locks.reference, reference);
-        assert!(locks.selection.scenarios.len() > 50 && locks.left_out.is_empty(), "{reference}");
-    }
-    let is_shared = |lock| {
-        let mut locks = ComparedLocks::resolve(&catalogue, &index, Some(lock), Some("paxos")).unwrap();
-        locks.selection.scenarios.retain(|it| it.called == "release-after-expiry");
-        assert_eq!(locks.selection.scenarios.len(), 1);
-        let options = SweepOptions { seeds: Some(Seeds::first(20)), ..SweepOptions::default() };
-        let differences = locks.run(&catalogue, options, &StopFlag::new(), &mut |_, _| {}).differences;
-        differences.iter().any(|it| it.property == "exclusive-belief")
-    };
-    assert_eq!((is_shared("lease"), is_shared("careless")), (false, true));
+    let names = fencepost_job::named_variants(&catalogue, &index, &["lease", "careless", "quorum"]).unwrap();
+    assert_eq!(Vec::from_iter(names.iter().map(|it| it.descriptor.name)), ["lease", "careless", "quorum"]);
+}
+
+#[test]
+#[ignore = "needs the gate"]
+fn verify_tells_a_careless_release_from_its_sound_twin() {
+    let exit = |twist| fencepost::verify("mine", lease(twist)).effort(0.1).run().unwrap().exit;
+    assert_eq!(
+        [SOUND, Twist { checks_owner: false, ..SOUND }].map(exit),
+        [Exit::AsExpected, Exit::Unexpected]
+    );
 }
 
 #[test]

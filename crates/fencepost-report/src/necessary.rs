@@ -19,7 +19,7 @@ pub fn to_text(case: &str, necessary: &Necessary) -> String {
         let what = described(&need.fault);
         let how = match &need.need {
             Necessity::Idle => "did not take effect".to_owned(),
-            Necessity::No => "not needed, because the others are enough".to_owned(),
+            Necessity::No => "not needed".to_owned(),
             Necessity::Yes(None) => "NEEDED".to_owned(),
             Necessity::Yes(Some((least, size))) => {
                 format!("NEEDED; {} instead of {} is enough", rounded(least), rounded(size))
@@ -28,12 +28,10 @@ pub fn to_text(case: &str, necessary: &Necessary) -> String {
         format!("  {:<4} {what}\n       {how}\n", need.fault.name)
     };
     necessary.faults.iter().for_each(|need| text += &line(need));
-    if necessary.enough.is_empty() {
-        text += "It also breaks without any fault.\n";
-    } else {
-        text += "These faults are enough, and each of them is needed:\n";
-        necessary.enough.iter().for_each(|need| text += &line(need));
-    }
+    text += match necessary.faults.iter().any(|it| matches!(it.need, Necessity::Yes(_))) {
+        true => "The needed faults are enough together.\n",
+        false => "It also breaks without any fault.\n",
+    };
     let _ = writeln!(text, "{}", counted(necessary.runs, "run"));
     text
 }

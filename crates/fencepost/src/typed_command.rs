@@ -88,12 +88,6 @@ fn cargo_run() -> Option<String> {
     Some(cargo_command(profile_folder(program.parent()?)?, is_simulator_alone))
 }
 
-/// The command that starts the program of the project whose test is running, without another build.
-pub(crate) fn cargo_run_beside_test() -> String {
-    let test = env::current_exe().unwrap_or_default();
-    cargo_command(test.ancestors().find_map(profile_folder).unwrap_or("debug"), false)
-}
-
 /// The name of a profile's folder in cargo's target folder; `None` for any other folder.
 fn profile_folder(folder: &Path) -> Option<&str> {
     folder.file_name()?.to_str().filter(|_| folder.with_file_name("CACHEDIR.TAG").is_file())

@@ -117,6 +117,13 @@ pub struct Window {
     pub until_us: u64,
 }
 
+impl Window {
+    /// The number of processes or machines that the fault hit.
+    pub fn target_count(&self) -> usize {
+        self.target.split(", ").count()
+    }
+}
+
 impl Measures {
     /// Number of grants of each owner. Owners without a grant come last.
     pub fn grants_by_owner(&self) -> Vec<u64> {

@@ -99,11 +99,15 @@ pub fn weakest<'a>(cells: &[&'a Cell], harm: Harm) -> Option<&'a Cell> {
 }
 
 impl Column {
-    /// Whether the lock's servers stay up in this scenario, and every job has it.
-    pub fn counts_for_outage(&self) -> bool {
+    /// Whether this scenario counts for the longest outage of a lock. In a suite, every fault does. A job's scenarios keep
+    /// servers down for as long as it takes to do harm, so those would only show that time.
+    pub fn counts_for_outage(&self, lock: &GridLock) -> bool {
         let is_on_request =
             FaultFamily::of_job_scenario(&self.scenario.id).is_some_and(FaultFamily::is_on_request);
-        !self.scenario.hits_servers && !is_on_request
+        match lock.head.job {
+            Some(_) => !self.scenario.hits_servers && !is_on_request,
+            None => !self.faults.is_empty(),
+        }
     }
 }
 
@@ -115,10 +119,11 @@ impl GridTable {
         cells.filter(|(_, cell)| cell.doubt != Some(Doubt::NoTarget)).collect()
     }
 
-    /// The cell with the longest outage of a lock while its servers are up; `None` if none was measured. Of outages that
-    /// read the same, it is the first. An outage of the servers would mostly show how long their faults last.
+    /// The cell with the longest outage of a lock; `None` if none was measured. Of outages that read the same, it is the
+    /// first.
     pub fn longest_outage<'a>(&'a self, lock: &'a GridLock) -> Option<(&'a Column, &'a Cell)> {
-        let columns = self.columns.iter().zip(&lock.cells).filter(|(column, _)| column.counts_for_outage());
+        let columns =
+            self.columns.iter().zip(&lock.cells).filter(|(column, _)| column.counts_for_outage(lock));
         let mut cells = columns.filter_map(|(column, cell)| Some((column, cell.as_ref()?)));
         let longest = cells.clone().filter_map(|(_, cell)| cell.outage).max()?.to_string();
         cells.find(|(_, cell)| cell.outage.is_some_and(|it| it.to_string() == longest))

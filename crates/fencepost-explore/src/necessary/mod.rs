@@ -1,6 +1,6 @@
 //! Finds out which faults a violation needs, and which assumptions a lock needs.
 //!
-//! For a violation, each fault is removed in turn, or reduced as far as the violation remains. For
+//! For a violation, the analysis of `replay` names the faults, and each is reduced as far as the violation remains. For
 //! a lock, every assumption is exceeded, and the violations are compared with its claims. A
 //! violation inside the claims means that a claim is too strong. If no violation blames an
 //! assumption, nothing has shown that it is needed.
@@ -10,12 +10,13 @@ mod matrix;
 pub use matrix::{AssumptionResult, Matrix, matrix};
 
 use crate::ViolationSignature;
+use crate::causes::roles_in;
 use crate::replay::case_of;
 use crate::search::SearchTarget;
 use crate::shrink::violation_to_keep;
 use fencepost_model::{FaultParameter, Plan, PlannedFault, Span};
 use fencepost_sim::{FaultOutcome, RunResult, Runtime};
-use fencepost_sweep::{Catalogue, ReplayError, ScenarioIndex};
+use fencepost_sweep::{Catalogue, FaultRole, ReplayError, ScenarioIndex};
 use std::sync::Arc;
 
 /// The precision of the search for the smallest fault that still causes the violation: the fault's original
@@ -26,10 +27,8 @@ const RESOLUTION_DIVISOR: u64 = 256;
 #[derive(Clone, Debug)]
 pub struct Necessary {
     pub signature: ViolationSignature,
-    /// Each fault of the plan in order, with whether the violation disappears if only that fault is removed.
+    /// Each fault of the plan in order. The needed ones are enough together.
     pub faults: Vec<FaultNeed>,
-    /// A minimal set of faults that still causes the violation, found by removing faults one at a time.
-    pub enough: Vec<FaultNeed>,
     pub runs: u64,
 }
 
@@ -44,7 +43,7 @@ pub struct FaultNeed {
 pub enum Necessity {
     /// The fault did not fire.
     Idle,
-    /// The violation remains without the fault.
+    /// The needed faults cause the violation without this one.
     No,
     /// The violation needs the fault. If the fault has a size: the smallest one that suffices, and
     /// the original one.
@@ -73,23 +72,22 @@ fn needed(
     recorded: &RunResult,
     signature: ViolationSignature,
 ) -> Result<Necessary, String> {
-    let mut trial = Trial { target, plan, signature: &signature, runs: 0 };
+    let rerun = |plan: Plan| target.run(&Arc::new(plan), false).ok();
+    let found = roles_in(plan, recorded, Some(signature.property), u64::MAX, &rerun);
+    let causes = plan.faults.iter().zip(&found.roles).filter(|(_, role)| **role == FaultRole::Cause);
+    let minimal = Plan { faults: causes.map(|(fault, _)| fault.clone()).collect(), ..plan.clone() };
+    let mut trial = Trial { target, plan: &minimal, signature: &signature, runs: found.runs };
     let mut faults = Vec::new();
-    for (index, (fault, outcome)) in plan.faults.iter().zip(&recorded.fault_outcomes).enumerate() {
-        let need = match outcome {
-            FaultOutcome::Fired { .. } => trial.need(index)?,
-            FaultOutcome::NotFired | FaultOutcome::NotOffered => Necessity::Idle,
+    for (fault, outcome) in plan.faults.iter().zip(&recorded.fault_outcomes) {
+        let need = match (minimal.faults.iter().position(|it| it == fault), outcome) {
+            (Some(index), _) => Necessity::Yes(trial.smallest_size(index)?),
+            (None, FaultOutcome::Fired { .. }) => Necessity::No,
+            (None, _) => Necessity::Idle,
         };
         faults.push(FaultNeed { fault: fault.clone(), need });
     }
-    let minimal = trial.enough()?;
-    trial.plan = &minimal;
-    let mut enough = Vec::new();
-    for (index, fault) in minimal.faults.iter().enumerate() {
-        enough.push(FaultNeed { fault: fault.clone(), need: trial.need(index)? });
-    }
     let runs = trial.runs;
-    Ok(Necessary { signature, faults, enough, runs })
+    Ok(Necessary { signature, faults, runs })
 }
 
 /// Reruns a plan with modified faults, to see whether the violation remains.
@@ -108,30 +106,13 @@ impl Trial<'_> {
         Ok(self.signature.violation(&result).is_some())
     }
 
-    /// Removes faults one at a time as long as the violation remains, and returns the reduced plan.
-    fn enough(&mut self) -> Result<Plan, String> {
-        let mut minimal = self.plan.clone();
-        for index in (0..minimal.faults.len()).rev() {
-            let mut without = minimal.faults.clone();
-            without.remove(index);
-            if self.still_violates(without.clone())? {
-                minimal.faults = without;
-            }
-        }
-        Ok(minimal)
-    }
-
-    fn need(&mut self, index: usize) -> Result<Necessity, String> {
-        let mut without = self.plan.faults.clone();
-        let fault = without.remove(index);
-        if self.still_violates(without)? {
-            return Ok(Necessity::No);
-        }
-        let mut what = fault.what.clone();
+    /// The smallest size with which this fault still causes the violation, and its own. `None` if it has no size.
+    fn smallest_size(&mut self, index: usize) -> Result<Option<(String, String)>, String> {
+        let mut what = self.plan.faults[index].what.clone();
         let is_ppm = matches!(what.size_mut(), Some(FaultParameter::Ppm(_) | FaultParameter::Rate(_)));
         let describe = |size| if is_ppm { format!("{size} ppm") } else { Span(size).to_string() };
         let Some(size) = what.size_mut().and_then(FaultParameter::amount) else {
-            return Ok(Necessity::Yes(None));
+            return Ok(None);
         };
         let (mut too_small, mut sufficient) = (0, size);
         while sufficient - too_small > (size / RESOLUTION_DIVISOR).max(1) {
@@ -143,6 +124,6 @@ impl Trial<'_> {
                 false => too_small = middle,
             }
         }
-        Ok(Necessity::Yes(Some((describe(sufficient), describe(size)))))
+        Ok(Some((describe(sufficient), describe(size))))
     }
 }

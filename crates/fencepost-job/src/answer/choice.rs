@@ -2,7 +2,6 @@
 
 use super::picks::{FOR_CORRECT_DATA, FOR_DOUBLE_WORK, Pick, Picks};
 use super::{JobAnswer, RowAnswer};
-use crate::bugs::BugSearch;
 use crate::kind::JobKind;
 use crate::margins::safety::{Safety, breaks_a_promise, fails_by_itself};
 use crate::margins::what_if::Tolerated;
@@ -53,10 +52,12 @@ pub fn is_for_production(lock: &str) -> bool {
 impl JobAnswer {
     /// Of rows that tie, the recommendation is one that exists as a product, and then the one with the fewest servers.
     pub(crate) fn choose(&mut self, table: &GridTable) {
-        let against_code = |lock: &GridLock| objection_to_code(&self.bug_searches, table, lock);
-        for (row, lock) in self.rows.iter_mut().zip(&table.locks) {
+        let against_code = Vec::from_iter(
+            self.rows.iter().zip(&table.locks).map(|(row, lock)| self.objection_to_code(table, row, lock)),
+        );
+        for ((row, lock), against_code) in self.rows.iter_mut().zip(&table.locks).zip(against_code) {
             let untested = self.untested_workload.clone().map(Objection::UntestedWorkload);
-            row.objection = untested.or_else(|| against_code(lock)).or_else(|| match self.kind {
+            row.objection = against_code.or(untested).or_else(|| match self.kind {
                 JobKind::Repeatable => objection_to_lock(table, lock, row),
                 JobKind::Pool => objection_to_lock(table, lock, row).or(Some(Objection::NoFixForPool)),
                 _ => objection(table, lock, row),
@@ -68,8 +69,7 @@ impl JobAnswer {
         let picks = if self.kind.has_data() {
             let has_margins = |row: &RowAnswer| !row.two_holders.is_empty();
             let sound = rows().filter(|(_, (row, lock))| {
-                has_margins(row)
-                    && against_code(lock).or_else(|| objection_to_lock(table, lock, row)).is_none()
+                has_margins(row) && !row.is_suspect() && objection_to_lock(table, lock, row).is_none()
             });
             let sound = sound.map(|(index, _)| index).collect();
             Picks {
@@ -86,7 +86,7 @@ impl JobAnswer {
         });
         let nearest = rows().min_by_key(|(_, (row, _))| {
             let distance = match row.objection {
-                Some(Objection::HasBug) => 3,
+                _ if row.is_suspect() => 3,
                 Some(Objection::NotSafe) => 2,
                 Some(Objection::NotKnown) => 1,
                 _ => 0,
@@ -103,23 +103,35 @@ impl JobAnswer {
         };
         self.picks = Some(picks);
     }
+
+    /// A bug that shows in one row of a lock is a reason against all its rows.
+    fn objection_to_code(&self, table: &GridTable, row: &RowAnswer, lock: &GridLock) -> Option<Objection> {
+        let search = self.bug_searches.iter().find(|it| it.lock == lock.head.lock);
+        let mut rows =
+            self.rows.iter().zip(&table.locks).filter(|(other, _)| other.lock_name() == row.lock_name());
+        // The known bug of a library is a warning, because its user cannot mend it.
+        let shows_bug = rows
+            .any(|(other, lock)| (other.has_bug() || breaks_a_promise(lock)) && !lock.head.expect.allows_bug);
+        match search {
+            _ if !lock.head.defects.is_empty() => Some(Objection::PlantedBug),
+            Some(search) if search.bug.is_some() || shows_bug => Some(Objection::HasBug),
+            Some(search) => search.is_unclear.then_some(Objection::NotVerified),
+            None => shows_bug.then_some(Objection::BreaksPromise),
+        }
+    }
 }
 
 impl RowAnswer {
+    /// Whether something is wrong with the lock's code, or may be. No advice names such a lock.
+    pub fn is_suspect(&self) -> bool {
+        use Objection::{BreaksPromise, HasBug, NotVerified, PlantedBug};
+        matches!(self.objection, Some(PlantedBug | HasBug | NotVerified | BreaksPromise))
+    }
+
     /// Whether the lock has broken one of its own promises under mixed faults.
     pub fn has_bug(&self) -> bool {
         self.mixed.as_ref().is_some_and(|mixed| mixed.has_bug)
     }
-}
-
-/// The reason against all rows of a user's own lock.
-fn objection_to_code(searches: &[BugSearch], table: &GridTable, lock: &GridLock) -> Option<Objection> {
-    let search = searches.iter().find(|it| it.lock == lock.head.lock)?;
-    let mut rows = table.locks.iter().filter(|it| it.head.lock == lock.head.lock);
-    if search.bug.is_some() || rows.any(breaks_a_promise) {
-        return Some(Objection::HasBug);
-    }
-    search.is_unclear.then_some(Objection::NotVerified)
 }
 
 fn objection(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Objection> {
@@ -141,9 +153,7 @@ fn objection_to_lock(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Opt
 
 fn flaw(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Objection> {
     let flaws = [
-        (!lock.head.defects.is_empty(), Objection::PlantedBug),
         (fails_by_itself(table, lock), Objection::FailsByItself),
-        (breaks_a_promise(lock) && !lock.head.expect.allows_bug, Objection::BreaksPromise),
         (!row.contradictions.is_empty(), Objection::Contradiction),
     ];
     flaws.into_iter().find_map(|(has_it, flaw)| has_it.then_some(flaw))

@@ -1,7 +1,8 @@
 //! The words for the margin and the longest outage of a cell.
 
+use super::short::OUTAGE;
 use super::words::Tone;
-use crate::formatting::{decimal, distinct, in_words, list};
+use crate::formatting::{decimal, distinct, list};
 use fencepost_explore::grid::{Cell, Column, Doubt, Outage};
 use fencepost_job::Tolerated;
 use fencepost_model::{FaultImpact, FaultKind, Span};
@@ -29,8 +30,8 @@ pub(crate) const STILL_MOVING: &str = "a run did the harm at this size, and no s
 const NO_SAFE_SIZE: &str = "a run did the harm at this size, and no size is known to be safe: the search was still finding \
     others when it ended, or it has left out a margin that the terminal does not show. `--out` searches those too";
 
-pub(super) const OUTAGE: (&str, &str) =
-    ("outage", "the longest time in which a healthy client asked and nobody got it");
+pub(crate) const OUTAGE_MEANING: &str =
+    "the longest time in which a healthy client asks, and nobody gets the lock";
 
 /// The margin in a few words, such as `over 1.7 s`. `None` if nothing broke, or no margin was looked for.
 pub(crate) fn short(cell: &Cell) -> Option<String> {
@@ -183,11 +184,9 @@ fn kind(margin: &StoredMargin) -> Option<FaultKind> {
 
 /// The longest outage; `None` if it was not measured, or the cell's fault has no target.
 pub(crate) fn outage(cell: &Cell) -> Option<String> {
-    let (outage, _) = cell.longest_outage.filter(|_| cell.doubt != Some(Doubt::NoTarget))?;
-    Some(match outage.as_millis() {
-        0 => "none".to_owned(),
-        1..300_000 => in_words(outage),
-        _ => Outage::Lasts(outage).to_string(),
+    Some(match cell.outage.filter(|_| cell.doubt != Some(Doubt::NoTarget))? {
+        Outage::Lasts(length) if length.as_millis() == 0 => "none".to_owned(),
+        outage => outage.to_string(),
     })
 }
 
@@ -196,7 +195,7 @@ pub(crate) fn lines(column: &Column, cell: Option<&Cell>) -> impl Iterator<Item 
     let outage = cell
         .filter(|_| !column.faults.is_empty())
         .and_then(outage)
-        .map(|outage| format!("{} {outage}", OUTAGE.0));
+        .map(|outage| format!("{OUTAGE} {outage}"));
     let with_harm = |cell: &Cell| match (&cell.failures[..], cell.worst_margin()) {
         ([_, _, ..], Some((margin, _))) => Some(format!("{}: {}", margin.harm().word(), long(cell)?)),
         _ => long(cell),

@@ -1,10 +1,10 @@
-//! Answers whether the locks of a run are safe. Any harm counts, even if a scenario expects it.
+//! Answers whether the data was safe with the locks of a run, and whether the locks had two holders. Any harm counts, even if a scenario expects it.
 
 use super::words::some_of;
-use crate::formatting::{counted, thousands};
+use crate::formatting::{counted, distinct, either, thousands};
 use fencepost_explore::grid::{Doubt, Failure, GridLock, GridTable, Harm, LockTotal};
 use fencepost_job::Safety;
-use fencepost_model::Standing;
+use fencepost_model::{FaultImpact, FaultKind, Standing};
 
 /// Whether a lock got stuck, and no fault beyond its assumptions explains that.
 pub(crate) fn is_stall(failure: &Failure) -> bool {
@@ -20,74 +20,123 @@ pub(crate) struct Answer {
 }
 
 impl Answer {
-    pub fn of(tables: &[&GridTable]) -> Answer {
+    pub fn of(table: &GridTable) -> Answer {
         // The failures of a lock with a bug on purpose say nothing about the real lock.
-        let locks = tables.iter().flat_map(|table| table.locks.iter().map(move |lock| (*table, lock)));
-        let locks: Vec<_> = locks.filter(|(_, lock)| lock.head.defects.is_empty()).collect();
+        let locks = Vec::from_iter(table.locks.iter().filter(|lock| lock.head.defects.is_empty()));
         let (word, why) = match locks[..] {
             [] => ("Not known", "Every lock in this run has a bug on purpose.".to_owned()),
-            [(table, lock)] => of_one(table, lock),
-            _ => return of_several(&locks),
+            [lock] => of_one(table, lock),
+            _ => return of_several(table, &locks),
         };
         let sentences = [why].into_iter().chain(other_failures(&locks)).collect();
-        Answer { headline: "Is it safe?".to_owned(), word: Some(word), sentences }
+        Answer { headline: "Is the data safe?".to_owned(), word: Some(word), sentences }
     }
 }
 
 fn of_one(table: &GridTable, lock: &GridLock) -> (&'static str, String) {
-    match Safety::of(table, lock) {
+    let (word, mut why) = match Safety::of(table, lock) {
         Safety::NotSafe(harm) => {
-            ("No", format!("With {}, {} {}.", lock.name, deed(harm), extent(lock, harm)))
+            return ("No", format!("With {}, {} {}.", lock.name, deed(harm), extent(lock, harm)));
         }
         Safety::Safe => ("Yes", format!("Under these faults, {}.", evidence(lock))),
         Safety::NotKnown => (
             "Not known",
-            format!("No harm was done in {}, but {}.", counted(lock.runs(), "run"), gap(table, lock)),
+            format!("No data was damaged in {}, but {}.", counted(lock.runs(), "run"), gap(table, lock)),
         ),
+    };
+    if has_done(lock, Harm::Exclusion) {
+        why += &format!(" The lock itself had two holders {}.", extent(lock, Harm::Exclusion));
     }
+    (word, why)
 }
 
-fn of_several(locks: &[(&GridTable, &GridLock)]) -> Answer {
-    let with = |wanted: Safety| locks.iter().filter(move |(table, lock)| Safety::of(table, lock) == wanted);
-    let names = |wanted| with(wanted).next().map(|_| some_of(with(wanted).map(|place| name(place, locks))));
-    let mut sentences = Vec::new();
-    for harm in Harm::all() {
-        sentences.extend(names(Safety::NotSafe(harm)).map(|names| format!("With {names}, {}.", deed(harm))));
+fn of_several(table: &GridTable, locks: &[&GridLock]) -> Answer {
+    let with =
+        |wanted: Safety| Vec::from_iter(locks.iter().copied().filter(|it| Safety::of(table, it) == wanted));
+    let (safe, not_known) = (with(Safety::Safe), with(Safety::NotKnown));
+    let undamaged = [&safe[..], &not_known].concat();
+    let held_twice = Vec::from_iter(undamaged.iter().copied().filter(|lock| has_done(lock, Harm::Exclusion)));
+
+    let mut sentences =
+        Vec::from_iter(Harm::all().filter_map(|harm| sentence(&with(Safety::NotSafe(harm)), deed(harm))));
+    sentences.extend(sentence(&safe, "the data stayed safe"));
+    if let Some(lock) = not_known.first() {
+        sentences.extend(sentence(&not_known, &format!("no data was damaged, but {}", gap(table, lock))));
     }
-    sentences.extend(names(Safety::Safe).map(|names| format!("With {names}, the data stayed safe.")));
-    if let (Some(names), Some((table, lock))) = (names(Safety::NotKnown), with(Safety::NotKnown).next()) {
-        sentences.push(format!("With {names}, no harm was found, but {}.", gap(table, lock)));
-    }
-    let safe: Vec<_> = with(Safety::Safe).copied().collect();
+    sentences.extend(sentence(&held_twice, "the lock itself had two holders"));
     sentences.extend(other_failures(&safe));
+    sentences.extend(weakest(locks));
+    sentences.push(scope(table));
+
     let all = locks.len();
-    let headline = match all - safe.len() - with(Safety::NotKnown).count() {
-        0 if safe.len() == all => format!("All {all} locks are safe under these faults"),
-        0 => format!("No harm was found with these {all} locks"),
-        1 => format!("1 of {all} locks is not safe under these faults"),
-        harmed if harmed == all => format!("None of these {all} locks is safe under these faults"),
-        harmed => format!("{harmed} of {all} locks are not safe under these faults"),
+    let holders = match held_twice.len() {
+        0 => String::new(),
+        count if count == all => ", but each had two holders".to_owned(),
+        count => format!(", but {count} had two holders"),
+    };
+    let headline = match all - undamaged.len() {
+        0 if not_known.is_empty() => {
+            format!("The data is safe with these {all} locks under these faults{holders}")
+        }
+        0 => format!("No data was damaged with these {all} locks{holders}"),
+        harmed if harmed == all => {
+            format!("The data is safe with none of these {all} locks under these faults")
+        }
+        harmed => format!("The data is not safe with {harmed} of {all} locks under these faults"),
     };
     Answer { headline, word: None, sentences }
 }
 
-/// The name of a lock, with its first scenario if another table has a lock of that name too.
-fn name((table, lock): &(&GridTable, &GridLock), all: &[(&GridTable, &GridLock)]) -> String {
-    let more = if table.columns.len() > 1 { " and others" } else { "" };
-    match all.iter().filter(|(_, other)| other.name == lock.name).count() {
-        1 => lock.name.clone(),
-        _ => format!("{} (in {}{more})", lock.name, table.columns[0].scenario.id),
-    }
+fn has_done(lock: &GridLock, harm: Harm) -> bool {
+    lock.failures(harm).next().is_some()
+}
+
+/// Says what happened with these locks; `None` if there are none.
+fn sentence(locks: &[&GridLock], event: &str) -> Option<String> {
+    (!locks.is_empty()).then(|| format!("With {}, {event}.", some_of(locks.iter().map(|lock| &lock.name))))
 }
 
 /// Sentences about failures that do not make a lock unsafe, but that nobody should miss.
-fn other_failures(locks: &[(&GridTable, &GridLock)]) -> Vec<String> {
-    let sentence = |harm: Harm| {
-        let mut harmed = locks.iter().filter(|(_, lock)| lock.failures(harm).next().is_some()).peekable();
-        harmed.peek()?;
-        Some(format!("With {}, {}.", some_of(harmed.map(|(_, lock)| &lock.name)), deed(harm)))
+fn other_failures(locks: &[&GridLock]) -> Vec<String> {
+    let harmed = |harm| Vec::from_iter(locks.iter().copied().filter(|lock| has_done(lock, harm)));
+    [Harm::Progress, Harm::Other].into_iter().filter_map(|harm| sentence(&harmed(harm), deed(harm))).collect()
+}
+
+/// Names the locks that did the worst harm of the table in the largest share of their runs. `None` if no lock did harm.
+fn weakest(locks: &[&GridLock]) -> Option<String> {
+    let harm = Harm::all().find(|harm| locks.iter().any(|lock| has_done(lock, *harm)))?;
+    let harmed = Vec::from_iter(locks.iter().copied().filter(|lock| has_done(lock, harm)));
+    let largest = harmed.iter().map(|lock| share_ppm(lock, harm)).max()?;
+    let weakest = Vec::from_iter(harmed.into_iter().filter(|lock| share_ppm(lock, harm) == largest));
+    let names = some_of(weakest.iter().map(|lock| &lock.name));
+    let subject = match weakest.len() {
+        count if count == locks.len() => "No design is weaker than another".to_owned(),
+        1 => format!("The weakest design is {names}"),
+        _ => format!("The weakest designs are {names}"),
     };
-    [Harm::Progress, Harm::Other].into_iter().filter_map(sentence).collect()
+    Some(format!("{subject}: {} {}.", deed(harm), extent(weakest[0], harm)))
+}
+
+/// The share of a lock's random runs that have this harm, in millionths.
+fn share_ppm(lock: &GridLock, harm: Harm) -> u64 {
+    lock.failures(harm).map(|failure| failure.runs).sum::<u64>() * 1_000_000 / lock.runs().max(1)
+}
+
+/// Names the usual faults that were not tried, and the command that recommends.
+fn scope(table: &GridTable) -> String {
+    use FaultImpact::{ClockOffset, ClockRate, ClockStep, Crash, Silence, Sleep, Stop};
+    const USUAL: [(&str, &[FaultImpact]); 4] = [
+        ("crashes", &[Crash]),
+        ("partitions", &[Silence]),
+        ("wrong clocks", &[ClockOffset, ClockStep, ClockRate]),
+        ("pauses", &[Stop, Sleep]),
+    ];
+    let kinds = table.columns.iter().flat_map(|column| &column.faults).filter_map(|word| FaultKind::of(word));
+    let tried = distinct(kinds.map(|kind| kind.facts().impact));
+    let untried = USUAL.iter().filter(|(_, impacts)| !impacts.iter().any(|impact| tried.contains(impact)));
+    let untried = either(untried.map(|(name, _)| name));
+    let gap = if untried.is_empty() { untried } else { format!("These runs say nothing about {untried}. ") };
+    format!("{gap}For a recommendation, give the file of designs to `fencepost compare`.")
 }
 
 pub(crate) fn deed(harm: Harm) -> &'static str {
@@ -112,7 +161,7 @@ pub(crate) fn extent(lock: &GridLock, harm: Harm) -> String {
 }
 
 /// The runs on which the word *safe* rests.
-pub(crate) fn evidence(lock: &GridLock) -> String {
+fn evidence(lock: &GridLock) -> String {
     let (runs, searched) = (counted(lock.runs(), "random run"), counted(lock.searched(), "run"));
     format!("no data was damaged in {runs} and {searched} of the search")
 }

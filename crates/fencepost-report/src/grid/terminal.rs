@@ -161,9 +161,7 @@ fn names(table: &GridTable, heading: Option<&str>, is_narrow: bool) -> Vec<Lines
             if is_narrow { NAME_WIDTH } else { usize::MAX },
             Style::new(),
         ));
-        column.push(Lines::from_iter(
-            shows_outages(table, row).then(|| (format!("  {}", margin::OUTAGE.0), MUTED)),
-        ));
+        column.push(Lines::from_iter(shows_outages(table, row).then(|| (format!("  {OUTAGE}"), MUTED))));
     }
     column
 }

@@ -85,7 +85,7 @@ pub(crate) fn legend(tables: &[&GridTable]) -> Vec<(String, String)> {
     for (word, meaning) in margin::LEGEND {
         add(cells().filter_map(margin::short).any(|text| text.starts_with(word)), word, meaning);
     }
-    add(cells().any(|cell| margin::outage(cell).is_some()), margin::OUTAGE.0, margin::OUTAGE.1);
+    add(cells().any(|cell| margin::outage(cell).is_some()), super::short::OUTAGE, margin::OUTAGE_MEANING);
     entries
 }
 

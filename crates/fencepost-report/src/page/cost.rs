@@ -3,7 +3,7 @@
 use super::contest::{Contest, Contestant};
 use super::format::time;
 use super::loaded_run::RunMeasurements;
-use fencepost_check::measure::{Death, Measures, Victim, fairness_ppm};
+use fencepost_check::measure::{Death, Measures, Recovery, Victim, Window, fairness_ppm};
 use fencepost_model::{FaultImpact, FaultKind};
 
 /// The cost of a grant in the fault-free scenario.
@@ -73,46 +73,78 @@ pub fn is_crash(word: &str) -> bool {
     FaultKind::of(word).is_some_and(|kind| kind.facts().impact == FaultImpact::Crash)
 }
 
+/// The crashes whose recoveries are timed together. A lock may outlive one server, and not several.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Crashes {
+    Holder,
+    OneServer,
+    SeveralServers,
+}
+
+impl Crashes {
+    fn of(crash: &Recovery, run: &Measures) -> Crashes {
+        if crash.of == Victim::Holder {
+            return Crashes::Holder;
+        }
+        let end = crash.took_us.map_or(run.until_us, |took| crash.at_us + took);
+        let meanwhile = run.windows.iter().filter(|it| it.from_us <= end && crash.at_us <= it.until_us);
+        let of_servers = meanwhile.filter(|window| {
+            run.recoveries.iter().any(|it| it.of == Victim::Server && it.at_us == window.from_us)
+        });
+        match of_servers.map(Window::target_count).sum() {
+            0 | 1 => Crashes::OneServer,
+            _ => Crashes::SeveralServers,
+        }
+    }
+}
+
 /// One crash, with times in microseconds.
 #[derive(Clone, Copy)]
-struct Outage {
+struct Crash {
     /// The time for which the server was down; `u64::MAX` if it did not return, or if the victim was a holder.
     downtime: u64,
     /// The time until the next grant; `None` if there was none.
     took: Option<u64>,
 }
 
+impl Crash {
+    fn of(crash: &Recovery, run: &Measures) -> Crash {
+        let down = run.windows.iter().find(|it| it.from_us == crash.at_us && it.until_us < run.until_us);
+        let downtime = down.filter(|_| crash.of == Victim::Server).map(|it| it.until_us - it.from_us);
+        Crash { downtime: downtime.unwrap_or(u64::MAX), took: crash.took_us }
+    }
+
+    fn has_waited_for_server(&self) -> bool {
+        self.took.map_or(self.downtime < u64::MAX, |took| took >= self.downtime)
+    }
+}
+
 impl RecoveryTimes {
     /// Collects recovery times from runs that have only crashes. Skips crashes shortly before the final
     /// fault-free period, because their recovery may have been cut off.
-    pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, of: Victim, deaths: &[Death]) -> Self {
-        let mut outages = Vec::new();
-        for Measures { recoveries, windows, until_us, .. } in
-            contest.runs_with_faults(contestant).map(|run| &run.measures)
-        {
-            let is_alone = windows.iter().all(|window| is_crash(&window.word));
-            let crashes =
-                recoveries.iter().filter(|it| is_alone && it.of == of && deaths.contains(&it.death));
-            for crash in crashes.filter(|crash| crash.at_us + MIN_REMAINING_US <= *until_us) {
-                let down = windows.iter().find(|it| it.from_us == crash.at_us && it.until_us < *until_us);
-                let downtime = down.filter(|_| of == Victim::Server).map(|it| it.until_us - it.from_us);
-                outages.push(Outage { downtime: downtime.unwrap_or(u64::MAX), took: crash.took_us });
-            }
+    pub fn of(contest: &Contest<'_>, contestant: &Contestant<'_>, wanted: Crashes, deaths: &[Death]) -> Self {
+        let runs = contest.runs_with_faults(contestant).map(|run| &run.measures);
+        let mut crashes = Vec::new();
+        for run in runs.filter(|run| run.windows.iter().all(|window| is_crash(&window.word))) {
+            let in_time = run.recoveries.iter().filter(|it| it.at_us + MIN_REMAINING_US <= run.until_us);
+            let alike = in_time.filter(|it| Crashes::of(it, run) == wanted && deaths.contains(&it.death));
+            let mut alike = Vec::from_iter(alike);
+            // Processes that die together have one recovery.
+            alike.dedup_by_key(|crash| crash.at_us);
+            crashes.extend(alike.into_iter().map(|crash| Crash::of(crash, run)));
         }
-        RecoveryTimes::of_outages(&outages)
+        RecoveryTimes::of_crashes(&crashes)
     }
 
-    /// Only the longer outages show whether a lock goes on without its server, so these decide where timing begins.
-    fn of_outages(outages: &[Outage]) -> RecoveryTimes {
-        let mut downtimes: Vec<u64> = outages.iter().map(|outage| outage.downtime).collect();
+    /// Only the longer downtimes show whether a lock goes on without its server, so these decide where timing begins.
+    fn of_crashes(crashes: &[Crash]) -> RecoveryTimes {
+        let mut downtimes: Vec<u64> = crashes.iter().map(|crash| crash.downtime).collect();
         downtimes.sort_unstable();
-        let long: Vec<&Outage> =
-            outages.iter().filter(|it| Some(it.downtime) >= quantile(&downtimes, 50)).collect();
-        let has_waited =
-            |outage: &Outage| outage.took.map_or(outage.downtime < u64::MAX, |took| took >= outage.downtime);
+        let long: Vec<&Crash> =
+            crashes.iter().filter(|it| Some(it.downtime) >= quantile(&downtimes, 50)).collect();
         let (from, times): (_, Vec<Option<u64>>) =
-            if long.iter().filter(|it| has_waited(it)).count() * 2 > long.len() {
-                let waited = outages.iter().filter(|it| has_waited(it));
+            if long.iter().filter(|it| it.has_waited_for_server()).count() * 2 > long.len() {
+                let waited = crashes.iter().filter(|it| it.has_waited_for_server());
                 (CountedFrom::Return, waited.map(|it| Some(it.took? - it.downtime)).collect())
             } else {
                 (CountedFrom::Crash, long.iter().map(|it| it.took).collect())
@@ -120,11 +152,6 @@ impl RecoveryTimes {
         let mut took_us: Vec<u64> = times.iter().flatten().copied().collect();
         took_us.sort_unstable();
         RecoveryTimes { never: (times.len() - took_us.len()) as u64, took_us, from }
-    }
-
-    /// The median time from the crash to the next grant; `None` unless the lock went on while its server was down.
-    pub fn without_server(&self) -> Option<u64> {
-        self.quantile(50).filter(|_| self.from == CountedFrom::Crash)
     }
 
     /// Says what happens after the crash of a server.
@@ -177,15 +204,15 @@ mod tests {
 
     #[test]
     fn the_downtime_that_a_scenario_sets_is_no_part_of_a_result() {
-        let of = |outages: &[(u64, u64)]| {
-            let outages: Vec<_> =
-                outages.iter().map(|&(downtime, took)| Outage { downtime, took: Some(took) }).collect();
-            let times = RecoveryTimes::of_outages(&outages);
-            (times.from, times.quantile(50), times.without_server())
+        let of = |crashes: &[(u64, u64)]| {
+            let crashes: Vec<_> =
+                crashes.iter().map(|&(downtime, took)| Crash { downtime, took: Some(took) }).collect();
+            let times = RecoveryTimes::of_crashes(&crashes);
+            (times.from, times.quantile(50))
         };
-        assert_eq!(of(&[(5_000, 5_020), (9_000, 9_020)]), (CountedFrom::Return, Some(20), None));
+        assert_eq!(of(&[(5_000, 5_020), (9_000, 9_020)]), (CountedFrom::Return, Some(20)));
         let failover = [(10, 300), (20, 300), (5_000, 300), (6_000, 300), (9_000, 300)];
-        assert_eq!(of(&failover), (CountedFrom::Crash, Some(300), Some(300)));
+        assert_eq!(of(&failover), (CountedFrom::Crash, Some(300)));
     }
 
     /// Crashes without a recovery count as the slowest. Otherwise a lock that rarely recovers would look

@@ -61,7 +61,7 @@ pub fn time_cell(us: Option<u64>, otherwise: &str) -> Markup {
     html! { @match us { Some(us) => td { (time(us)) }, None => td.never { (otherwise) } } }
 }
 
-/// The answer to "Is it safe?" in its colour.
+/// The answer to "Is the data safe?" in its colour.
 pub fn yes_or_no(word: &str) -> Markup {
     let class = match word {
         "Yes" => "good",

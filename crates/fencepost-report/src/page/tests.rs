@@ -1,7 +1,7 @@
 //! Tests of report pages, with synthetic runs.
 
+use super::cost::{CountedFrom, Crashes, RecoveryTimes};
 use super::loaded_run::RunMeasurements;
-use super::recommendation::Requirement;
 use super::{DataSheets, LoadedRun, decision};
 use fencepost_check::measure::{Death, GrantTaken, Measures, Recovery, TimeShares, Victim, Window};
 use fencepost_explore::grid::{Grid, Harm, LockTotal, RunHarms};
@@ -245,16 +245,12 @@ fn every_section_is_there_and_every_link_leads_somewhere() {
     }
 }
 
-/// Recommendations follow the measurements: fewest messages for efficiency, no damage for correctness.
 #[test]
-fn the_answer_is_computed() {
+fn the_results_of_a_lock_are_computed() {
     let loaded = loaded();
     let sheets = DataSheets::default();
     let report = super::ReportContext::of(&loaded, &sheets, None);
-    let names = |requirement| report.picks(requirement).iter().map(|record| record.name).collect::<Vec<_>>();
-    assert_eq!(names(Requirement::Efficiency), [VARIANTS[0], VARIANTS[2]], "the fewest messages");
-    assert_eq!(names(Requirement::Correctness), [VARIANTS[1]], "no damage");
-    let record = report.picks(Requirement::Correctness)[0];
+    let record = &report.records[1];
     let totals = [Harm::Data, Harm::Exclusion].map(|harm| record.lock.total(harm));
     assert_eq!((record.lock.runs(), totals), (32, [LockTotal::Held, LockTotal::Broke(8)]));
     let cost = record.cost.expect("there is a calm scenario");
@@ -263,27 +259,48 @@ fn the_answer_is_computed() {
 }
 
 #[test]
-fn a_lock_is_recommended_for_data_only_if_a_search_agrees() {
-    let cards = |is_searched| {
-        let page = page(&loaded_with(&SCENARIOS, &[0, 1, 2], is_searched), None);
-        page.split("<article class=\"card\">").nth(1).expect("there are cards").to_owned()
-    };
-    let (searched, unsearched) = (cards(true), cards(false));
-    assert!(
-        searched.contains("gated</a>") && searched.contains("32 random runs and 400 runs of the search"),
-        "{searched}"
+fn the_loss_of_several_servers_is_timed_apart_from_the_loss_of_one() {
+    let mut loaded = loaded();
+    let runs = loaded.measured.iter_mut().flatten().filter(|run| run.seed < 5);
+    for run in runs.filter(|run| !run.measures.recoveries.is_empty()) {
+        run.measures.windows[0].target = "r1, r2, r3".to_owned();
+        run.measures.recoveries[0].took_us = Some(5_000_000);
+    }
+    let contest = super::Contest::of(&loaded);
+    let of = |crashes| RecoveryTimes::of(&contest, &contest.contestants[1], crashes, &[Death::Kill]);
+    assert_eq!(
+        (of(Crashes::OneServer).from, of(Crashes::OneServer).quantile(50)),
+        (CountedFrom::Crash, Some(450_000))
     );
+    assert_eq!(
+        (of(Crashes::SeveralServers).from, of(Crashes::SeveralServers).count()),
+        (CountedFrom::Return, 5)
+    );
+}
+
+#[test]
+fn the_data_is_called_safe_only_if_a_search_agrees() {
+    let [searched, unsearched] = [true, false].map(|it| summary(&loaded_with(&SCENARIOS, &[0, 1], it), None));
+    assert!(searched.contains("gated, the data stayed safe."), "{searched}");
     assert!(
-        unsearched.contains("No recommendation") && unsearched.contains("there was no search"),
+        !unsearched.contains("stayed safe") && unsearched.contains("there was no search"),
         "{unsearched}"
     );
 }
 
 #[test]
-fn recommendations_name_the_faults_that_were_not_tried_and_say_nothing_about_a_provider_without_one() {
-    for text in [whole_page(), summary(&loaded(), None), decision(&loaded(), &DataSheets::default())] {
-        assert!(text.contains("They say nothing about partitions or wrong clocks."), "{text}");
-        assert!(!text.contains("Idempotency-Key"), "{text}");
+fn a_suite_says_what_was_measured_and_recommends_nothing() {
+    let loaded = loaded_with(&SCENARIOS, &[0, 1], true);
+    for text in [page(&loaded, None), summary(&loaded, None), decision(&loaded, &DataSheets::default())] {
+        for fact in [
+            "The data is not safe with 1 of 2 locks under these faults",
+            "gated, the lock itself had two holders.",
+            "The weakest design is plain: data was damaged in 8 of 32 runs.",
+            "These runs say nothing about partitions or wrong clocks.",
+        ] {
+            assert!(text.contains(fact), "{fact} in {text}");
+        }
+        assert!(!text.contains("Which lock\n") && !text.contains("Also fit"), "{text}");
     }
 }
 
@@ -300,12 +317,13 @@ fn a_failure_in_the_grid_links_to_its_story() {
 fn the_question_is_answered() {
     let answer = |scenario, variant, is_searched| {
         let page = page(&loaded_with(&[scenario], &[variant], is_searched), None);
-        let answer = page.split("Is it safe? ").nth(1).expect("the page asks whether the lock is safe");
+        let answer = page.split("Is the data safe? ").nth(1).expect("the page asks whether the lock is safe");
         answer.split("</header>").next().expect("there is an answer").to_owned()
     };
     for (answer, word, reason) in [
         (answer("one-pause", 0, true), "No", "data was damaged in 4 of 8 runs"),
         (answer("one-pause", 1, true), "Yes", "8 random runs and 100 runs of the search"),
+        (answer("one-pause", 1, true), "Yes", "The lock itself had two holders in 4 of 8 runs"),
         (answer("one-pause", 1, false), "Not known", "there was no search"),
         (answer("calm", 0, true), "Not known", "no fault struck"),
     ] {
@@ -334,13 +352,6 @@ fn a_run_that_was_cut_off_says_so() {
     loaded.torn = true;
     let page = page(&loaded, None);
     assert!(page.contains("The last result is incomplete: ") && page.contains("The run has not finished."));
-}
-
-#[test]
-fn a_decision_record_names_what_it_rests_on() {
-    let text = decision(&loaded(), &DataSheets::default());
-    assert!(text.starts_with("# Which distributed lock"), "{text}");
-    assert!(text.contains("the resource checks (gate `token`)"), "{text}");
 }
 
 #[test]

@@ -33,7 +33,7 @@ use fencepost_model::EndOfRun;
 use fencepost_sweep::Replayed;
 use fencepost_sweep::store::quoted;
 
-pub(crate) use fault_text::{described, size as fault_size, what as fault_in_words};
+pub(crate) use fault_text::{described, size as fault_size};
 pub use figure::failure_pictures;
 pub use history_diagram::HistoryDiagram;
 pub use html::replay_html;

@@ -272,7 +272,12 @@ pub const FLOOR: TableSpec = TableSpec {
             ABSENT,
             "for `compare`: the faults that must not let two clients hold the lock",
         ),
-        key("outage", ANY_TIME, ABSENT, "for `compare`: the longest time in which nobody may get the lock"),
+        key(
+            "outage",
+            ANY_TIME,
+            ABSENT,
+            "for `compare`: the longest outage: a healthy client asks, and nobody gets the lock",
+        ),
     ],
 };
 

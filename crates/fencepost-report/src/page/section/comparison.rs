@@ -2,8 +2,8 @@
 
 use crate::page::ReportContext;
 use crate::page::format::{headings, rounded, thousands, time};
+use crate::page::lock_results::LockResults;
 use crate::page::plot::bar;
-use crate::page::recommendation::LockResults;
 use maud::{Markup, PreEscaped, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {

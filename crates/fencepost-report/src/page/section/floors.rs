@@ -11,8 +11,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
         Vec::from_iter(report.loaded.rows.iter().map(RowFigures::of_stored).filter(RowFigures::has_floors));
     (!rows.is_empty()).then(|| html! {
         p {
-            "The times are the longest of all random runs, and the rate is their mean. A wait lasts from a client's first "
-            "acquire until its grant. Waits and jobs count from the first election."
+            "Floors are held against the random runs, without the search. The times are their longest, and the rate "
+            "is their mean. A wait lasts from a client's first acquire until its grant. Waits and jobs count from the first election."
         }
         div.scroll { table.stack {
             thead { tr { (headings(&["scenario and lock"])) (headings(&HEADINGS)) } }

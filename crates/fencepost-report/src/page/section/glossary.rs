@@ -58,7 +58,6 @@ fn mentioned_assumptions(report: &ReportContext<'_>) -> BTreeSet<Assumption> {
         StandingKind::Outside(assumptions) => Some(assumptions.iter().copied()),
         StandingKind::Inside | StandingKind::NotClaimed => None,
     });
-    let claimed =
-        report.records.iter().flat_map(|record| record.assumptions.iter().flatten().flatten().copied());
+    let claimed = report.records.iter().flat_map(|record| record.assumptions.iter().copied());
     broken.flatten().chain(claimed).collect()
 }

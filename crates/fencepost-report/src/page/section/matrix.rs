@@ -3,7 +3,7 @@
 use crate::formatting::{distinct, short_name};
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, thousands};
-use crate::page::recommendation::LockResults;
+use crate::page::lock_results::LockResults;
 use fencepost_model::property_name;
 use fencepost_sweep::PropertyResult;
 use fencepost_sweep::store::{ScenarioHead, StoredProperty, StoredRow, quoted};

@@ -4,26 +4,58 @@ use super::chart::{chart, not_measured};
 use super::repeat::lock_heading;
 use crate::page::ReportContext;
 use crate::page::contest::{Contest, Contestant};
-use crate::page::cost::{CountedFrom, MIN_REMAINING_US, RecoveryTimes, is_crash};
+use crate::page::cost::{CountedFrom, Crashes, MIN_REMAINING_US, RecoveryTimes, is_crash};
 use crate::page::format::{headings, share, thousands, time};
 use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::{Curve, Panel, PlotAxis, bar, range};
 use fencepost_check::measure::{Death, TimeShares, Victim, Window};
 use maud::{Markup, PreEscaped, html};
 
-/// The kinds of crash that each get a table of recovery times: the victim, how it dies, the table's heading,
-/// and a note on the heading.
-const CRASH_KINDS: [(Victim, Death, &str, &str); 5] = [
-    (Victim::Holder, Death::Kill, "The holder's process is killed", "its connections close at once"),
-    (Victim::Holder, Death::PowerCut, "The holder's machine loses power", "its connections stay open"),
-    (Victim::Server, Death::Restart, "The server restarts", "and is back at once"),
-    (Victim::Server, Death::Kill, "The server is killed", "the primary or leader, if there are several"),
-    (
-        Victim::Server,
-        Death::PowerCut,
-        "The server's machine loses power",
-        "and data that is not yet on disk is lost",
-    ),
+/// A kind of crash that gets a table of recovery times.
+struct CrashKind {
+    crashes: Crashes,
+    deaths: &'static [Death],
+    title: &'static str,
+    note: &'static str,
+}
+
+const CRASH_KINDS: [CrashKind; 6] = [
+    CrashKind {
+        crashes: Crashes::Holder,
+        deaths: &[Death::Kill],
+        title: "The holder's process is killed",
+        note: "its connections close at once",
+    },
+    CrashKind {
+        crashes: Crashes::Holder,
+        deaths: &[Death::PowerCut],
+        title: "The holder's machine loses power",
+        note: "its connections stay open",
+    },
+    CrashKind {
+        crashes: Crashes::OneServer,
+        deaths: &[Death::Restart],
+        title: "One server restarts",
+        note: "and is back at once",
+    },
+    CrashKind {
+        crashes: Crashes::OneServer,
+        deaths: &[Death::Kill],
+        title: "One server is killed",
+        note: "the primary or leader, if there are several",
+    },
+    CrashKind {
+        crashes: Crashes::OneServer,
+        deaths: &[Death::PowerCut],
+        title: "One server's machine loses power",
+        note: "and data that is not yet on disk is lost",
+    },
+    CrashKind {
+        crashes: Crashes::SeveralServers,
+        deaths: &[Death::Restart, Death::Kill, Death::PowerCut],
+        title: "Several servers are down at once",
+        note: "for any of these causes",
+    },
 ];
 
 pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
@@ -35,7 +67,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     if !contest.is_measured() {
         return Some(not_measured());
     }
-    let tables: Vec<Markup> = CRASH_KINDS.iter().filter_map(|kind| recoveries(contest, *kind)).collect();
+    let tables: Vec<Markup> = CRASH_KINDS.iter().filter_map(|kind| recoveries(contest, kind)).collect();
     Some(html! {
         @if tables.is_empty() {
             p {
@@ -56,14 +88,11 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn recoveries(
-    contest: &Contest<'_>,
-    (of, death, title, about): (Victim, Death, &str, &str),
-) -> Option<Markup> {
+fn recoveries(contest: &Contest<'_>, kind: &CrashKind) -> Option<Markup> {
     let rows: Vec<(&Contestant<'_>, RecoveryTimes)> = contest
         .contestants
         .iter()
-        .map(|one| (one, RecoveryTimes::of(contest, one, of, &[death])))
+        .map(|one| (one, RecoveryTimes::of(contest, one, kind.crashes, kind.deaths)))
         .filter(|(_, recoveries)| recoveries.count() > 0)
         .collect();
     if rows.is_empty() {
@@ -74,7 +103,7 @@ fn recoveries(
     let slowest = slow.max().unwrap_or(1);
     let position = |us: Option<u64>| us.map_or(1.0, |us| (us as f64 / slowest.max(1) as f64).sqrt());
     Some(html! {
-        h3 { (title) " " span.aside { (about) } }
+        h3 { (kind.title) " " span.aside { (kind.note) } }
         div.scroll { table.stack {
             thead { tr {
                 (headings(&["lock", "timed from", "median"]))

@@ -4,7 +4,7 @@ use crate::formatting::distinct;
 use crate::page::ReportContext;
 use crate::page::contest::Contestant;
 use crate::page::format::{headings, thousands};
-use crate::page::recommendation::LockResults;
+use crate::page::lock_results::LockResults;
 use fencepost_model::Settings;
 use fencepost_sweep::store::StoredRequest;
 use maud::{Markup, html};

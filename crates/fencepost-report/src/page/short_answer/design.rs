@@ -45,13 +45,14 @@ pub(super) fn bare_majority(row: &RowAnswer) -> Option<String> {
 
 /// One sentence for each setting that makes a red cell safe.
 pub(super) fn safe_settings(job: &JobAnswer) -> Vec<String> {
+    let sound = Vec::from_iter(job.named().filter(|row| !row.is_suspect()));
     let sentence = |setting: &SafeSetting| {
         let SafeSetting { faults, option, value, meaning } = setting;
         let locks =
-            either(job.named().filter(|row| row.safe_settings.contains(setting)).map(|row| &row.name));
+            either(sound.iter().filter(|row| row.safe_settings.contains(setting)).map(|row| &row.name));
         let meaning = if meaning.is_empty() { String::new() } else { format!(" ({meaning})") };
         let fault = if *faults == FaultFamily::Other { "lagging replica" } else { faults.word() };
         format!("With `--set {option}={value}`{meaning}, no {fault} gives {locks} two holders.")
     };
-    distinct(job.named().flat_map(|row| &row.safe_settings)).into_iter().map(sentence).collect()
+    distinct(sound.iter().flat_map(|row| &row.safe_settings)).into_iter().map(sentence).collect()
 }

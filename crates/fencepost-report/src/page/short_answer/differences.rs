@@ -9,6 +9,7 @@ use fencepost_job::{Fix, JobAnswer, JobScenario, RowAnswer, ServerLoss, Tokens, 
 use fencepost_model::{Assumption, FaultKind, Span};
 use fencepost_sweep::SCENARIO_FOLDER;
 use fencepost_sweep::store::StoredMargin;
+use std::collections::BTreeSet;
 
 /// A shorter time without a grant is within the usual pauses between two attempts.
 const NOTABLE_DOWNTIME: Span = Span::from_millis(500);
@@ -40,7 +41,11 @@ impl LockTable<'_> {
         let is_shared = losses.len() == self.locks.len() && self.by_cause(&losses).len() == 1;
         rows.extend((!is_shared).then_some(losses));
         rows.push(self.of_dead_holders(table));
-        rows.iter().flat_map(|weaknesses| self.by_cause(weaknesses)).collect()
+        let mut differences = Vec::from_iter(rows.iter().flat_map(|weaknesses| self.by_cause(weaknesses)));
+        // A lock with a bug can fail in every column for the same cause.
+        let mut told = BTreeSet::new();
+        differences.retain(|difference| told.insert(difference.text.clone()));
+        differences
     }
 
     /// One line for each cause, with the run of its first lock.

@@ -114,7 +114,6 @@ pub(super) fn terms(row: &RowAnswer, lock: &GridLock) -> String {
     let mut parts = Vec::from_iter(row.guarded_by.map(|fix| assumption(fix, servers).to_owned()));
     let skipping = distinct(row.skipped.iter().map(|it| result(it.faults, &it.tolerated)));
     parts.extend((!skipping.is_empty()).then(|| format!("A job is never done after {}", either(skipping))));
-    parts.extend(row.has_bug().then(|| "The lock has a bug, which `fencepost verify` shows".to_owned()));
     parts.extend((!row.keys.is_empty()).then(|| format!("In a job file: `{}`", row.keys.join("`, `"))));
     parts.join(". ")
 }

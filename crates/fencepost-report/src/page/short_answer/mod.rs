@@ -23,6 +23,7 @@ pub use terminal::{short_answer, story_command, table_so_far, whole_answer};
 use super::{DataSheets, LoadedRun, ReportContext};
 use crate::ci::review;
 use crate::formatting::{as_set, distinct};
+use crate::grid::margin::OUTAGE_MEANING;
 use crate::grid::margin::{STILL_MOVING, tie, tolerated};
 use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
@@ -336,19 +337,23 @@ fn approximate_key(job: &JobAnswer) -> Option<String> {
 
 /// The words of the short table that need a key.
 fn keys(grid: &ShortGrid<'_>) -> Vec<String> {
-    let mut cells = grid.columns.iter().flat_map(|(_, cells)| cells);
-    let keys = [
-        (
-            grid.columns.iter().any(|(family, _)| *family == FaultFamily::LateWrite),
-            "Late write: the holder is cut off from the data too, and TCP delivers its write afterwards.",
-        ),
-        (true, "Outage: the longest time in which nobody gets the lock, although its servers are up."),
-        (
-            cells.any(|cell| cell.text == AT_RISK),
-            "At risk: no run damaged the data, but the lock failed in a way that nothing guards against.",
-        ),
-    ];
-    keys.into_iter().filter(|(is_needed, _)| *is_needed).map(|(_, key)| key.to_owned()).collect()
+    let mut keys = Vec::new();
+    if grid.columns.iter().any(|(family, _)| *family == FaultFamily::LateWrite) {
+        keys.push(
+            "Late write: the holder is cut off from the data too, and TCP delivers its write afterwards."
+                .to_owned(),
+        );
+    }
+    let is_job = grid.locks.iter().any(|lock| lock.head.job.is_some());
+    let left_out = if is_job { " This column leaves out faults of the servers." } else { "" };
+    keys.push(format!("Outage: {OUTAGE_MEANING}.{left_out}"));
+    if grid.columns.iter().flat_map(|(_, cells)| cells).any(|cell| cell.text == AT_RISK) {
+        keys.push(
+            "At risk: no run damaged the data, but the lock failed in a way that nothing guards against."
+                .to_owned(),
+        );
+    }
+    keys
 }
 
 fn fence_key(grid: &ShortGrid<'_>) -> Option<String> {

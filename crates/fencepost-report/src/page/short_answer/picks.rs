@@ -146,7 +146,8 @@ fn survivors(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
             .and_then(|facts| facts.server_loss.as_ref())
             .is_some_and(|loss| loss.downtime.is_some())
     };
-    let others = Vec::from_iter(job.named().filter(survives).map(|row| &row.name));
+    let others =
+        Vec::from_iter(job.named().filter(survives).filter(|row| !row.is_suspect()).map(|row| &row.name));
     (!others.is_empty() && !picked.iter().any(survives))
         .then(|| format!("To go on without one server, take {}.", either(others)))
 }

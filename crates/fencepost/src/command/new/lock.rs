@@ -224,13 +224,6 @@ fn relative_path(here: &Path, there: &Path) -> PathBuf {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::compare;
-
-    #[test]
-    #[ignore = "needs the gate"]
-    fn the_lock_of_the_template_is_as_safe_as_the_one_that_ships() {
-        compare("mine", template::system()).seeds(0..5).assert_no_worse();
-    }
 
     #[test]
     #[ignore = "needs the gate"]
