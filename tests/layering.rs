@@ -6,16 +6,17 @@ use cargo_metadata::MetadataCommand;
 use std::collections::BTreeSet;
 
 /// The crates from the lowest layer to the highest, as in crates/README.md.
-const LAYERS: [&str; 26] = [
+const LAYERS: [&str; 28] = [
     "fencepost-model",
     "fencepost-check",
-    "fencepost-history",
     "fencepost-resp",
     "fencepost-disk",
     "fencepost-scenario",
     "fencepost-lock",
     "fencepost-sim",
     "fencepost-allocator",
+    "fencepost-files",
+    "fencepost-jobfile",
     "fencepost-sweep",
     "fencepost-explore",
     "fencepost-verify",
@@ -23,6 +24,7 @@ const LAYERS: [&str; 26] = [
     "fencepost-catalogue",
     "fencepost-tokio",
     "fencepost-io",
+    "fencepost-history",
     "fencepost-machine",
     "fencepost-wire",
     "fencepost-systems",

@@ -61,7 +61,7 @@ impl Setting {
         if self.retries_slowly { self.lease / 50.0 } else { 0.12 }
     }
 
-    /// The keys `lock`, `settings` and `gate`, as scenario and advice files have them.
+    /// The keys `lock`, `settings` and `gate`, as scenario and job files have them.
     pub fn lock_keys(&self) -> String {
         let lock = match PRESETS.iter().find(|(name, _)| *name == self.lock) {
             Some((name, options)) => format!("{{ preset = '{name}', {} }}", self.filled(options)),

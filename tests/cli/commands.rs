@@ -22,7 +22,6 @@ const PARSE_ONLY: &[(&str, &str)] = &[
     ("merge s3://bucket/sweep --out whole", "crates/fencepost-copy copies from a real S3 server"),
     ("run between-faults --seeds 5300", "tests/verdicts/detection.rs runs its first seeds"),
     ("new workflow", "tests/cli/workflows.rs writes all workflows and runs them"),
-    ("new workflow advice", "the same"),
     ("new workflow lock", "the same"),
     ("new workflow scenarios", "tests/cli/scenario_workflow.rs"),
     ("new workflow try", "the same"),
@@ -50,7 +49,7 @@ const PARSE_ONLY: &[(&str, &str)] = &[
         "verify real-etcd --first --for 15m --partition 1/3",
         "real/tests/programs/real_systems/verify.rs verifies real systems",
     ),
-    ("new advice", "`sandbox` in this file runs it"),
+    ("new job", "`sandbox` in this file runs it"),
     ("new lock mine --out ../mine", "tests/locks/own_locks.rs, which also builds and runs it"),
 ];
 /// Values for the placeholders in documented commands.
@@ -76,8 +75,8 @@ fn sandbox() -> TempProject {
     project.write("history.jsonl", project.run("replay trivial/none@0 --export jsonl").stdout);
     let logs = std::fs::read_to_string(format!("{ROOT}/docs/histories.md")).unwrap();
     project.write("app.log", logs.split("```text\n").nth(1).unwrap().split("```").next().unwrap());
-    project.run("new advice");
-    project.run("new advice --out old.toml");
+    project.run("new job");
+    project.run("new job --out old.toml");
     project
 }
 

@@ -1,10 +1,10 @@
 //! Tests the command line, its input, and the workflows that it writes.
 
-mod advice_workflow;
 mod bad_input;
 mod commands;
 mod follows;
 mod inputs;
+mod job_workflow;
 mod output;
 #[cfg(unix)]
 mod output_files;

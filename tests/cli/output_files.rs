@@ -54,7 +54,7 @@ const SLOW: [&str; 14] = [
     "try --metrics",
     "try --alerts",
     "try s.toml --save-test",
-    "new advice --out",
+    "new job --out",
     "new sweep slurm --out",
 ];
 

@@ -92,7 +92,7 @@ fn a_workflow_in_a_subfolder_of_a_repository_gets_a_warning() {
     let project = TempProject::new();
     project.write(".git/HEAD", "");
     project.write("services/shop/.keep", "");
-    for kind in ["workflow advice", "sweep github"] {
+    for kind in ["workflow job", "sweep github"] {
         let args = format!("new {kind} --binary https://example.org/f.tar.gz");
         CommandOutput::of(&mut command_in(project.path("services/shop"), BINARY, &args))
             .expect(0, &["GitHub will not run", "services/shop"]);
@@ -255,7 +255,7 @@ fn bad_arguments_are_refused_before_anything_is_written() {
     for (args, error) in [
         ("new workflow try", "needs a program to test"),
         ("new workflow lock", "there is no Cargo.toml here"),
-        ("new workflow advise", "did you mean `advice`?"),
+        ("new workflow jop", "did you mean `job`?"),
         ("new workflow scenario", "did you mean `scenarios`?"),
         ("new sweep", "needs a scheduler"),
         ("new sweep slurn", "did you mean `slurm`?"),
@@ -263,8 +263,8 @@ fn bad_arguments_are_refused_before_anything_is_written() {
         ("new sweep slurm -- trivial --sedes 3", "unexpected argument '--sedes'"),
         ("new sweep slurm -- trivial --out here", "different for each part"),
         ("new workflow try --parts 300 -- job", "at most 256 jobs"),
-        ("new workflow advice --parts 3", "only `new workflow try` takes"),
-        ("new advice --parts 3", "`--parts` has no effect here"),
+        ("new workflow job --parts 3", "only `new workflow try` takes"),
+        ("new job --parts 3", "`--parts` has no effect here"),
     ] {
         project.run(args).expect(254, &[error]);
     }

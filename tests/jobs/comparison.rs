@@ -134,3 +134,18 @@ fn a_version_check_protects_a_row_without_any_lock() {
     assert_eq!(harm(&unlocked), Tolerated::All);
     assert_ne!(harm(&usual("none")), Tolerated::All);
 }
+
+/// Only the lock with the bug has several servers, so it alone would outlast the loss of one.
+#[test]
+#[ignore = "needs the gate"]
+fn a_lock_with_a_bug_is_in_no_advice() {
+    let project = TempProject::new();
+    let locks = "[variant.single]\nlock = 'redis'\n[variant.faulty]\nlock = 'redlock'\ndefects = ['majority-of-reachable']";
+    project.write("locks.toml", format!("title = 'Two locks'\n{locks}\n"));
+    let output = project.run("compare locks.toml");
+    output.expect(1, &["faulty"]);
+    let text = Vec::from_iter(output.stdout.split_whitespace()).join(" ").to_lowercase();
+    let advised = text.split(". ").filter_map(|sentence| sentence.split_once("take "));
+    let advised = Vec::from_iter(advised.map(|(_, what)| what));
+    assert!(!advised.is_empty() && advised.iter().all(|what| !what.contains("faulty")), "{advised:?}");
+}

@@ -5,10 +5,10 @@ use crate::support::{CATALOGUE, INDEX, TempProject, is_long};
 use fencepost::StopFlag;
 use fencepost_explore::grid::FaultFamily;
 use fencepost_job::{JobRow, MixedFaults, RowAnswer, Tolerated, WhatIf, named_variants, work_under};
+use fencepost_jobfile::apply_job;
 use fencepost_model::{Gate, Span};
 use fencepost_scenario::{Job, Variant};
 use fencepost_sim::Runtime;
-use fencepost_sweep::job::apply_job;
 use fencepost_sweep::store::SettingChange;
 use serde_json::Value;
 

@@ -2,7 +2,7 @@
 
 use super::{annotations, edit};
 use crate::support::{CATALOGUE, TempProject};
-use fencepost_sweep::job_file::LoadedJob;
+use fencepost_jobfile::LoadedJob;
 
 const FILE: &str = "lock.toml";
 const REFERENCE: &str = "{ from = 'app.yml', key = 'export.leaseTime' }";

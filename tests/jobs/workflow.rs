@@ -68,7 +68,7 @@ fn the_workflow_notices_a_job_file_that_is_added_broken_or_removed() {
 }
 
 #[test]
-fn advice_files_are_listed_as_jobs_and_files_of_other_tools_are_not() {
+fn job_files_are_listed_and_files_of_other_tools_are_not() {
     let project = TempProject::new();
     project.run("new advice").expect(0, &[]);
     project.write("old/orders.toml", "lock = 'redis'\nroom = '1s'");

@@ -187,9 +187,15 @@ fn the_project_of_the_template_has_madsim_and_only_the_simulator() {
     let mut tree = command_in(project.path("mine"), "cargo", "tree --offline --prefix none");
     tree.env_remove("RUSTFLAGS").env_remove("CARGO_ENCODED_RUSTFLAGS");
     let crates = CommandOutput::of(&mut tree).expect(0, &["\nmadsim v", "\nfencepost-sim v"]);
-    for name in
-        ["fencepost-try", "fencepost-machine", "fencepost-wire", "fencepost-history", "rustls", "redis"]
-    {
+    for name in [
+        "fencepost-try",
+        "fencepost-machine",
+        "fencepost-wire",
+        "fencepost-findings",
+        "fencepost-history",
+        "rustls",
+        "redis",
+    ] {
         assert!(!crates.contains(&format!("\n{name} v")), "{name} is in:\n{crates}");
     }
 }

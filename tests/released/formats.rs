@@ -77,7 +77,7 @@ fn toml_files_may_state_their_format_and_newer_ones_are_refused() {
         ("try.toml", "try try.toml"),
         (".config/fencepost.toml", "run smoke"),
     ] {
-        // `compare` tells an advice file from a scenario by its keys.
+        // `compare` tells a job file from a scenario by its keys.
         let lock = if file == "advice.toml" { "lock = 'redis'\n" } else { "" };
         project.write(file, format!("format = 99\n{lock}key-of-the-future = 1\n"));
         let refusal = project.run(command).expect(254, &[REFUSAL]);

@@ -8,10 +8,10 @@ use crate::support::job::request_of;
 use crate::support::{CATALOGUE, TempProject};
 use fencepost_job::guard::FloorVerdict;
 use fencepost_job::{JobRow, Request};
+use fencepost_jobfile::{Environment, JobLock, LeastTolerance, TimeSample};
+use fencepost_jobfile::{is_job, read_text};
 use fencepost_model::Span;
-use fencepost_scenario::{Environment, JobLock, LeastTolerance, TimeSample};
 use fencepost_sweep::Refused;
-use fencepost_sweep::job_file::{is_job, read_text};
 use serde::Deserialize;
 use std::fmt::Display;
 use std::path::Path;
@@ -91,7 +91,7 @@ fn open(path: &Path) -> Result<Request, Refused> {
 /// The hazards whose floor directly under `[floor]` is not kept. Only their scenarios are searched.
 fn failed_floors(request: Request) -> Vec<String> {
     let job = &request.guard().expect("the request comes from a file").job;
-    if job.file.locks.iter().all(|lock| lock.advice.floor.is_empty()) {
+    if job.file.locks.iter().all(|lock| lock.floor.is_empty()) {
         return Vec::new();
     }
     let floors = hazard_answer(request).guard.expect("the request comes from a file").hazard_floors;
@@ -103,8 +103,8 @@ fn failed_floors(request: Request) -> Vec<String> {
 fn describe(row: &JobRow, lock: &JobLock) -> String {
     let mut values = Values::default();
     values.add_job(row);
-    values.add("headroom", lock.advice.headroom);
-    values.add_environment(&lock.advice.environment);
+    values.add("headroom", lock.headroom);
+    values.add_environment(&lock.environment);
     values.add_floors(lock);
     format!("{}: {}", row.lock.name, values.0.join(", "))
 }
@@ -147,7 +147,7 @@ impl Values {
     }
 
     fn add_floors(&mut self, lock: &JobLock) {
-        for floor in &lock.advice.floor {
+        for floor in &lock.floor {
             let least = match floor.least {
                 LeastTolerance::UpTo(size) => size.to_string(),
                 LeastTolerance::Hold => "hold".to_owned(),

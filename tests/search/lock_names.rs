@@ -2,8 +2,9 @@
 
 use crate::support::{CATALOGUE, TempProject, parse_scenario};
 use fencepost::model::Span;
+use fencepost_jobfile::apply_job;
 use fencepost_scenario::{Adjustment, Job, Variant};
-use fencepost_sweep::job::{apply_job, contradictions};
+use fencepost_sweep::job::contradictions;
 
 fn every_lock() -> Vec<Variant> {
     let vocabulary = CATALOGUE.vocabulary();

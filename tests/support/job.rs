@@ -7,11 +7,11 @@ use fencepost_job::{
     JobAnswer, JobEvent, JobRow, JobScenario, Request, Tolerated, Wanted, WhatIf, Workbench, answer,
     named_variants,
 };
+use fencepost_jobfile::LoadedJob;
 use fencepost_report::StoredTextRenderer;
 use fencepost_report::page::{DataSheets, LoadedRun, answer_line};
 use fencepost_scenario::Job;
 use fencepost_sim::Runtime;
-use fencepost_sweep::job_file::LoadedJob;
 use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredMargin, StoredRequest, StoredSweep};
 use fencepost_sweep::{Harm, Refused, RunRequest};
 use serde_json::Value;

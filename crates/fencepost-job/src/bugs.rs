@@ -5,6 +5,7 @@ use crate::rows::JobRow;
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{Plan, Span};
 use fencepost_scenario::{Adjustment, Variant, Vocabulary};
+use fencepost_sweep::RowStatus;
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::{Harm, OutputFolder, Refused, ReplayError, StopFlag};
 use fencepost_verify::{Effort, SearchLimits, Subject, Tally, Verifier};
@@ -31,6 +32,16 @@ pub struct BugSearch {
     pub is_unclear: bool,
     /// Whether the lock's code panics, hangs or ends the process, so that it was not run again.
     pub is_halted: bool,
+}
+
+impl BugSearch {
+    pub fn status(&self) -> RowStatus {
+        match self.bug {
+            Some(_) => RowStatus::Unexpected,
+            None if self.is_unclear => RowStatus::Unclear,
+            None => RowStatus::Ok,
+        }
+    }
 }
 
 /// A broken promise.

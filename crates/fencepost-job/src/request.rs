@@ -11,10 +11,10 @@ use crate::misfit::{beyond_simulator, check_kinds};
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use crate::scenarios::times::{Times, work_under};
+use fencepost_jobfile::LoadedJob;
+use fencepost_jobfile::{apply_job, side_effects};
 use fencepost_model::{Commit, FaultKind, Gate, Span};
 use fencepost_scenario::{Accept, Job, Variant, parse};
-use fencepost_sweep::job::{apply_job, side_effects};
-use fencepost_sweep::job_file::LoadedJob;
 use fencepost_sweep::{Catalogue, Harm, Refused, SelectedScenario, Selection};
 use std::collections::BTreeSet;
 use std::path::Path;
@@ -157,7 +157,7 @@ impl Request {
     /// The scenarios that the measurements of a job file need, and its floors directly under `[floor]`.
     pub fn hazard_scenarios(&self) -> Vec<JobScenario> {
         let locks = self.guard().into_iter().flat_map(|guard| guard.job.placed_locks());
-        locks.flat_map(|placed| needed_scenarios(&placed.lock().advice)).collect()
+        locks.flat_map(|placed| needed_scenarios(placed.lock())).collect()
     }
 
     fn needs(&self, scenario: JobScenario) -> bool {

@@ -2,7 +2,6 @@
 
 mod ci;
 mod page;
-#[cfg(feature = "full")]
 #[doc(hidden)]
 pub mod parts;
 mod text;

@@ -51,6 +51,7 @@ pub(crate) fn two_columns_within(
 
 /// Wraps text that begins at column `indent`, and indents all further lines to that column. Unlike
 /// [`wrapped`], it keeps runs of spaces, may break inside backticks, and adds no final line break.
+#[cfg(feature = "full")]
 pub(crate) fn hanging(text: &str, indent: usize) -> String {
     let (mut lines, mut column) = (String::new(), indent);
     for word in text.split(' ') {

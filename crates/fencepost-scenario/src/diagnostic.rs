@@ -1,4 +1,4 @@
-//! Errors in scenario and advice files, as data. `render.rs` turns them into text.
+//! Errors in scenario and job files, as data. `render.rs` turns them into text.
 
 use crate::{synonyms, words};
 use std::ops::Range;
@@ -26,14 +26,14 @@ pub struct Diagnostic {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Diagnostics {
     pub(crate) path: String,
-    pub(crate) text: String,
+    pub text: String,
     pub(crate) entries: Vec<Diagnostic>,
     pub(crate) left_out: usize,
 }
 
 impl Diagnostics {
     /// Creates an empty list of errors for `text`; messages call the file `path`.
-    pub(crate) fn none(path: &str, text: &str) -> Diagnostics {
+    pub fn none(path: &str, text: &str) -> Diagnostics {
         Diagnostics { path: path.to_owned(), text: text.to_owned(), entries: Vec::new(), left_out: 0 }
     }
 
@@ -78,7 +78,7 @@ impl Diagnostics {
         self.len() == 0
     }
 
-    pub(crate) fn add(
+    pub fn add(
         &mut self,
         code: &'static str,
         span: Range<usize>,
@@ -121,7 +121,7 @@ impl Diagnostics {
     }
 
     /// Sorts the errors by their position in the file, and removes repeated ones.
-    pub(crate) fn sorted(mut self) -> Diagnostics {
+    pub fn sorted(mut self) -> Diagnostics {
         self.entries.sort_by_key(|diagnostic| (diagnostic.span.start, diagnostic.span.end));
         self.entries.dedup();
         self

@@ -19,14 +19,12 @@
 //!
 //! An [`ExternalLock`] adds a lock to a scenario whose file does not name it.
 //!
-//! An advice file describes one lock and the environment in which it runs. [`parse_advice`] reads
-//! it. [`parse_gc_log`] and [`parse_pause_list`] read the logs and lists of pauses that it names.
+//! The reader of job files shares the public modules, so that both kinds of file have the same values and messages.
 //!
 //! This crate reads no files, clocks or environment variables, and it knows locks only by their names.
 
 mod accept;
 mod adjust;
-mod advice;
 mod chosen_preset;
 mod clients;
 mod cure;
@@ -47,7 +45,6 @@ mod figure;
 mod file_reference;
 mod fixed_values;
 mod floors;
-mod gc_log;
 mod job;
 pub mod keys;
 mod limits;
@@ -55,41 +52,36 @@ mod named_lock;
 mod old_files;
 mod operations;
 mod parse;
-mod pause_list;
-mod preset;
-mod quantiles;
+pub mod preset;
+pub mod quantiles;
 mod random;
-mod read;
+pub mod read;
 mod reduce;
 mod render;
 mod scenario;
 mod schema;
 mod search;
 mod search_settings;
-mod section;
+pub mod section;
 mod servers;
 mod setting;
 mod synonyms;
 mod target;
 mod target_rules;
 mod target_spec;
-mod times;
+pub mod times;
 mod timing;
-mod toml_text;
-mod unused;
+pub mod toml_text;
+pub mod unused;
 pub mod usual_names;
 mod variant;
-mod variants;
-mod words;
+pub mod variants;
+pub mod words;
 mod workload;
 mod world;
 
 pub use accept::{ExpectationChange, NewExpectation, accept};
 pub use adjust::Adjustment;
-pub use advice::{
-    Advice, ClockFigures, Environment, FailoverFigures, JobFile, JobLock, LeastTolerance, LogSource,
-    MarginFloor, RequiredTolerance, TimeSample, is_job_file, parse_advice, parse_job,
-};
 pub use chosen_preset::ChosenPreset;
 pub use cure::{Cure, FENCED};
 pub use diagnostic::{Diagnostic, Diagnostics};
@@ -100,13 +92,11 @@ pub use fault_text::write_fault;
 pub use figure::{Accept, Figure};
 pub use file_reference::FileReference;
 pub use floors::{FigureFloor, FigureFloors, Floors};
-pub use gc_log::{GcLog, parse_gc_log};
 pub use job::{JOB_WORKLOADS, Job, Mistake};
 pub use named_lock::own_name;
 pub use parse::parse;
-pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use scenario::Scenario;
-pub use schema::{advice_schema, schema};
+pub use schema::{schema, schema_document};
 pub use search::ClaimLimits;
 pub use search_settings::{MOST_EFFORT, SearchSettings};
 pub use synonyms::synonyms_of;
@@ -119,8 +109,6 @@ use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
 pub const SCENARIO_FORMAT: u32 = 9;
-/// The newest value of the key `format` in an advice file.
-pub const ADVICE_FORMAT: u32 = 5;
 
 /// The locks, workloads, presets and properties that a scenario file may name.
 #[derive(Clone, Default)]

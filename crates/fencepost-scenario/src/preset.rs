@@ -61,7 +61,7 @@ fn listed(vocabulary: &Vocabulary) -> String {
 }
 
 /// The lock and the settings that a library's options stand for; `None` if the preset does not accept them.
-pub(crate) fn converted(chosen: &ChosenPreset, vocabulary: &Vocabulary) -> Option<(Descriptor, Settings)> {
+pub fn converted(chosen: &ChosenPreset, vocabulary: &Vocabulary) -> Option<(Descriptor, Settings)> {
     to_settings(chosen, vocabulary, &mut Diagnostics::none("", ""), &(0..0))
 }
 

@@ -11,7 +11,7 @@ use toml::de::DeValue;
 pub(crate) type Point = (&'static str, u32, i64);
 
 /// A probability of 1, in parts per million.
-pub(crate) const WHOLE: u32 = 1_000_000;
+pub const WHOLE: u32 = 1_000_000;
 
 pub(crate) fn has_quantiles(section: &Section<'_>) -> bool {
     QUANTILES.iter().any(|(key, _)| section.get(key.name).is_some())
@@ -21,7 +21,7 @@ pub(crate) fn has_quantiles(section: &Section<'_>) -> bool {
 ///
 /// `min` defaults to 0, or to the lower bound if that is larger. It cannot default to the lowest given
 /// quantile, because some values lie below that.
-pub(crate) fn points(
+pub fn points(
     name: &str,
     section: &Section<'_>,
     bounds: &RangeInclusive<i64>,

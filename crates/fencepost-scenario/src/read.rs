@@ -8,7 +8,7 @@ use crate::words;
 use std::ops::RangeInclusive;
 use toml::de::DeValue;
 
-pub(crate) fn word<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Word<'a>> {
+pub fn word<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Word<'a>> {
     match value.get_ref() {
         DeValue::String(text) => Some(Word { text, span: value.span() }),
         _ => wrong_type(name, "text", "text in quotes", value, errors),
@@ -37,7 +37,7 @@ pub(crate) fn count(
 }
 
 /// Reads parts per million: a number, or text such as `200ppm`.
-pub(crate) fn ppm(
+pub fn ppm(
     name: &str,
     value: &Value<'_>,
     bounds: RangeInclusive<i64>,
@@ -91,7 +91,7 @@ pub(crate) fn millionths(text: &str) -> Option<i64> {
 }
 
 /// Reads a list of words and reports words that occur twice.
-pub(crate) fn words<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
+pub fn words<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
     let DeValue::Array(items) = value.get_ref() else {
         return wrong_type(name, "a list of words", "a list such as `[\"one\", \"two\"]`", value, errors);
     };
@@ -141,7 +141,7 @@ fn is_negative(value: &Value<'_>) -> bool {
 impl<'a> Section<'a> {
     /// Reads the string under `key`. Like the other accessors, returns `None` if the key is absent or its
     /// value is invalid.
-    pub(crate) fn word(&self, key: &str, errors: &mut Diagnostics) -> Option<Word<'a>> {
+    pub fn word(&self, key: &str, errors: &mut Diagnostics) -> Option<Word<'a>> {
         word(key, self.get(key)?, errors)
     }
 
@@ -150,15 +150,15 @@ impl<'a> Section<'a> {
         word(key, self.require(key, errors)?, errors)
     }
 
-    pub(crate) fn flag(&self, key: &str, errors: &mut Diagnostics) -> Option<bool> {
+    pub fn flag(&self, key: &str, errors: &mut Diagnostics) -> Option<bool> {
         flag(key, self.get(key)?, errors)
     }
 
-    pub(crate) fn count(&self, key: &str, errors: &mut Diagnostics) -> Option<u64> {
+    pub fn count(&self, key: &str, errors: &mut Diagnostics) -> Option<u64> {
         count(key, self.get(key)?, self.takes(key).counts(), errors)
     }
 
-    pub(crate) fn ppm(&self, key: &str, errors: &mut Diagnostics) -> Option<i64> {
+    pub fn ppm(&self, key: &str, errors: &mut Diagnostics) -> Option<i64> {
         ppm(key, self.get(key)?, self.takes(key).ppms(), errors)
     }
 

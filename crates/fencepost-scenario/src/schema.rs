@@ -1,4 +1,4 @@
-//! Builds JSON schemas of scenario and advice files, for editors.
+//! Builds JSON schemas of scenario and job files, for editors.
 //!
 //! The schemas are draft-07 with plain keywords, because that is what editors support. They find
 //! misspelt keys, wrong types, wrong units and unknown words. Rules about several keys are only
@@ -6,8 +6,8 @@
 
 use crate::Vocabulary;
 use crate::keys::{
-    ADVICE, ADVICE_TABLES, DISTRIBUTION, HazardUnit, KeySpec, KeyType, MAX_PPM, QUANTILES, TOP, TableSpec,
-    WordKind, fault_kinds, tables,
+    DISTRIBUTION, HazardUnit, KeySpec, KeyType, MAX_PPM, QUANTILES, TOP, TableSpec, WordKind, fault_kinds,
+    tables,
 };
 use crate::preset::{PRESET, library_unit};
 use fencepost_model::{PresetOption, SettingKind, SettingSpec, VERSION};
@@ -20,20 +20,11 @@ const TIME: &str = "0|([0-9]+(\\.[0-9]+)? *([mM][a-zA-Z]+|m|[nuµμshdwyNUSHDWY]
 
 /// Returns the JSON schema of scenario files that use this vocabulary, as a draft-07 document.
 pub fn schema(vocabulary: &Vocabulary) -> Value {
-    document("A fencepost scenario", &tables(), &TOP, vocabulary)
-}
-
-pub fn advice_schema(vocabulary: &Vocabulary) -> Value {
-    let mut schema = document("A fencepost job file", ADVICE_TABLES, &ADVICE, vocabulary);
-    schema["anyOf"] = json!([{ "required": ["lock"] }, { "required": ["variant"] }]);
-    let from_application = json!({ "type": "object", "required": ["from", "key"] });
-    let time = &mut schema["definitions"]["time"];
-    *time = json!({ "anyOf": [time.take(), from_application] });
-    schema
+    schema_document("A fencepost scenario", &tables(), &TOP, vocabulary)
 }
 
 /// Builds the schema of a file with these tables; `top` is the table of its top-level keys.
-fn document(title: &str, tables: &[TableSpec], top: &TableSpec, vocabulary: &Vocabulary) -> Value {
+pub fn schema_document(title: &str, tables: &[TableSpec], top: &TableSpec, vocabulary: &Vocabulary) -> Value {
     let mut definitions: Map<String, Value> =
         tables.iter().map(|known| (slug(known), table(known, vocabulary))).collect();
     let Some(Value::Object(mut whole)) = definitions.remove(&slug(top)) else {
@@ -171,7 +162,7 @@ fn ppm(min: i64, max: i64) -> Value {
     ] })
 }
 
-/// The schema of an entry in the `[floor]` table of an advice file: the amount of a hazard that the lock must
+/// The schema of an entry in the `[floor]` table of a job file: the amount of a hazard that the lock must
 /// tolerate.
 fn least(measure: HazardUnit) -> Value {
     let hold = json!({ "type": "string", "enum": ["hold", "safe"] });

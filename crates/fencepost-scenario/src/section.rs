@@ -7,19 +7,19 @@ use toml::Spanned;
 use toml::de::{DeTable, DeValue};
 
 /// A value of the document and its position.
-pub(crate) type Value<'a> = Spanned<DeValue<'a>>;
+pub type Value<'a> = Spanned<DeValue<'a>>;
 
 /// A string from the file, with its byte range for error messages.
 #[derive(Clone, Debug)]
-pub(crate) struct Word<'a> {
-    pub(crate) text: &'a str,
-    pub(crate) span: Range<usize>,
+pub struct Word<'a> {
+    pub text: &'a str,
+    pub span: Range<usize>,
 }
 
 impl Word<'_> {
     /// Finds the entry of `all` that has this word as its name. If there is none, reports an error with this
     /// `code`, whose help lists all names after the phrase `intro`.
-    pub(crate) fn find<'v, T>(
+    pub fn find<'v, T>(
         &self,
         all: &'v [T],
         name_of: impl Fn(&'v T) -> &'v str,
@@ -48,7 +48,7 @@ impl Word<'_> {
 
     /// Finds the enum variant that has this word as its name, and reports an error if there is none. `all`
     /// lists each variant with its name and its meaning.
-    pub(crate) fn one_of<T: Copy>(
+    pub fn one_of<T: Copy>(
         &self,
         all: &[(T, &str, &str)],
         code: &'static str,
@@ -61,15 +61,15 @@ impl Word<'_> {
 
 /// A table of the file. It is read by hand, because serde stops at the first error.
 #[derive(Clone)]
-pub(crate) struct Section<'a> {
-    pub(crate) kind: &'static TableSpec,
-    pub(crate) table: &'a DeTable<'a>,
+pub struct Section<'a> {
+    pub kind: &'static TableSpec,
+    pub table: &'a DeTable<'a>,
     pub(crate) span: Range<usize>,
 }
 
 impl<'a> Section<'a> {
     /// Opens a table and reports every key that `kind` does not list.
-    pub(crate) fn open(
+    pub fn open(
         kind: &'static TableSpec,
         table: &'a DeTable<'a>,
         span: Range<usize>,
@@ -109,7 +109,7 @@ impl<'a> Section<'a> {
     }
 
     /// Opens a value as a table. Returns `None`, after reporting an error, if it is something else.
-    pub(crate) fn of(
+    pub fn of(
         kind: &'static TableSpec,
         value: &'a Value<'a>,
         errors: &mut Diagnostics,
@@ -118,7 +118,7 @@ impl<'a> Section<'a> {
         Some(Section::open(kind, table, value.span(), errors))
     }
 
-    pub(crate) fn get(&self, key: &str) -> Option<&'a Value<'a>> {
+    pub fn get(&self, key: &str) -> Option<&'a Value<'a>> {
         // Every key that the parser reads must be in the table's definition, or files that use it would be
         // rejected.
         debug_assert!(self.kind.names().contains(&key), "`{key}` is no key of {}", self.kind.name);
@@ -126,7 +126,7 @@ impl<'a> Section<'a> {
     }
 
     /// The kind of value that a key takes. Panics if the table does not list the key.
-    pub(crate) fn takes(&self, key: &str) -> KeyType {
+    pub fn takes(&self, key: &str) -> KeyType {
         let known = self.kind.key(key);
         known.unwrap_or_else(|| unreachable!("`{key}` is no key of {}", self.kind.name)).takes
     }
@@ -149,13 +149,13 @@ impl<'a> Section<'a> {
     }
 
     /// Opens the table under `key`; `None` if the key is absent or its value is no table.
-    pub(crate) fn section(&self, key: &str, errors: &mut Diagnostics) -> Option<Section<'a>> {
+    pub fn section(&self, key: &str, errors: &mut Diagnostics) -> Option<Section<'a>> {
         let KeyType::Table(kind) = self.takes(key) else { unreachable!("`{key}` does not take a table") };
         Section::of(kind, self.get(key)?, errors)
     }
 
     /// The position of the key, or of the whole table if the key is absent.
-    pub(crate) fn key_span(&self, key: &str) -> Range<usize> {
+    pub fn key_span(&self, key: &str) -> Range<usize> {
         self.table.get_key_value(key).map_or(self.span.clone(), |(key, _)| key.span())
     }
 }
@@ -172,11 +172,7 @@ fn misplaced_fault(table: &TableSpec, key: &str) -> Option<&'static str> {
 }
 
 /// Opens a value as a table without checking its keys.
-pub(crate) fn table_of<'a>(
-    name: &str,
-    value: &'a Value<'a>,
-    errors: &mut Diagnostics,
-) -> Option<&'a DeTable<'a>> {
+pub fn table_of<'a>(name: &str, value: &'a Value<'a>, errors: &mut Diagnostics) -> Option<&'a DeTable<'a>> {
     match value.get_ref() {
         DeValue::Table(table) => Some(table),
         _ => wrong_type(name, "a table", "a table such as `{ key = value }`", value, errors),
@@ -184,7 +180,7 @@ pub(crate) fn table_of<'a>(
 }
 
 /// The keys and values of a table in the order of the file.
-pub(crate) fn in_file_order<'a>(table: &'a DeTable<'a>) -> Vec<(Word<'a>, &'a Value<'a>)> {
+pub fn in_file_order<'a>(table: &'a DeTable<'a>) -> Vec<(Word<'a>, &'a Value<'a>)> {
     let mut entries: Vec<_> =
         table.iter().map(|(key, value)| (Word { text: key.get_ref(), span: key.span() }, value)).collect();
     entries.sort_by_key(|(key, _)| key.span.start);
@@ -192,7 +188,7 @@ pub(crate) fn in_file_order<'a>(table: &'a DeTable<'a>) -> Vec<(Word<'a>, &'a Va
 }
 
 /// Reports a value of the wrong type. Always returns `None`.
-pub(crate) fn wrong_type<T>(
+pub fn wrong_type<T>(
     name: &str,
     wanted: &str,
     fix: &str,

@@ -71,7 +71,7 @@ pub(crate) fn signed(nanos: i64) -> String {
     format!("{sign}{}", Span(nanos.unsigned_abs()))
 }
 
-pub(crate) fn span(
+pub fn span(
     name: &str,
     value: &Value<'_>,
     bounds: RangeInclusive<i64>,
@@ -81,7 +81,7 @@ pub(crate) fn span(
 }
 
 impl Section<'_> {
-    pub(crate) fn span(&self, key: &str, errors: &mut Diagnostics) -> Option<Span> {
+    pub fn span(&self, key: &str, errors: &mut Diagnostics) -> Option<Span> {
         span(key, self.get(key)?, self.takes(key).times(), errors)
     }
 }

@@ -5,21 +5,21 @@ use fencepost_model::format_number;
 use toml::Spanned;
 use toml::de::DeTable;
 
-/// The size limit of scenario and advice files, in bytes.
+/// The size limit of scenario and job files, in bytes.
 pub const MAX_FILE_BYTES: usize = 1 << 20;
 /// The number of syntax errors that are reported. Later ones are mostly consequences of the first.
 const MAX_SYNTAX_ERRORS: usize = 5;
 
 /// The kind of file that was expected, for error messages.
-pub(crate) struct FileKind {
+pub struct FileKind {
     /// A noun with its article, such as `a scenario`.
-    pub(crate) noun: &'static str,
+    pub noun: &'static str,
     /// The help for an empty file: a hint on the least that a valid file must contain.
-    pub(crate) begin: &'static str,
+    pub begin: &'static str,
     /// The page that documents the format.
-    pub(crate) page: &'static str,
+    pub page: &'static str,
     /// The newest value of the key `format`.
-    pub(crate) format: u32,
+    pub format: u32,
 }
 
 pub(crate) const SCENARIO: FileKind = FileKind {
@@ -29,19 +29,8 @@ pub(crate) const SCENARIO: FileKind = FileKind {
     format: crate::SCENARIO_FORMAT,
 };
 
-pub(crate) const ADVICE: FileKind = FileKind {
-    noun: "a job file",
-    begin: "one lock is enough, such as `lock = \"redis\"`; `fencepost new advice` writes one to start from",
-    page: "a job file is a TOML file: see docs/ci.md",
-    format: crate::ADVICE_FORMAT,
-};
-
 /// Parses a TOML document. The parser stops at 80 nested brackets, so deep nesting cannot overflow the stack.
-pub(crate) fn document<'a>(
-    path: &str,
-    text: &'a str,
-    kind: &FileKind,
-) -> Result<Spanned<DeTable<'a>>, Diagnostics> {
+pub fn document<'a>(path: &str, text: &'a str, kind: &FileKind) -> Result<Spanned<DeTable<'a>>, Diagnostics> {
     if text.len() > MAX_FILE_BYTES {
         let message = format!("{} bytes are too much for {}", text.len(), kind.noun);
         let help = format!("{} has at most {MAX_FILE_BYTES} bytes", kind.noun);

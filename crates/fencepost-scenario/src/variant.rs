@@ -109,7 +109,7 @@ impl Variant {
         WorkloadPlan { commit: self.commit, provider: self.provider, extend_every, ..workload.clone() }
     }
 
-    pub(crate) fn machines(&self) -> Vec<MachineSpec> {
+    pub fn machines(&self) -> Vec<MachineSpec> {
         (self.descriptor.machines)(&self.settings)
     }
 }

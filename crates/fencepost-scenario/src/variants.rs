@@ -343,12 +343,8 @@ fn gate(
     Some(gate)
 }
 
-/// Reads the lock of an advice file, whose top level has the same keys as a scenario's `[variant.NAME]`.
-pub(crate) fn of_job_file(
-    top: &Section<'_>,
-    vocabulary: &Vocabulary,
-    errors: &mut Diagnostics,
-) -> Option<Variant> {
+/// Reads the lock of a job file, whose top level has the same keys as a scenario's `[variant.NAME]`.
+pub fn of_job_file(top: &Section<'_>, vocabulary: &Vocabulary, errors: &mut Diagnostics) -> Option<Variant> {
     let before = errors.len();
     let mut variant = lock_or_preset(None, top.require("lock", errors)?, vocabulary, errors)?;
     settings(&mut variant, top, errors);

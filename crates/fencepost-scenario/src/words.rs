@@ -51,7 +51,7 @@ pub const TRANSPORTS: &[(&str, &str)] = &[
     ("datagram", "each by itself: it can get lost, arrive twice, and be overtaken"),
 ];
 
-pub(crate) const NAME_HELP: &str = "names have 1 to 64 letters, digits, `-`, `_` and `.`";
+pub const NAME_HELP: &str = "names have 1 to 64 letters, digits, `-`, `_` and `.`";
 
 /// The maximum number of characters of user input that an error message quotes.
 const SHOWN: usize = 60;
@@ -62,12 +62,12 @@ const MAX_LISTED: usize = 24;
 const MAX_COMPARED: usize = 48;
 
 /// Puts user input in backticks, truncated and with control characters escaped.
-pub(crate) fn quote(word: &str) -> String {
+pub fn quote(word: &str) -> String {
     format!("`{}`", truncate(word, SHOWN))
 }
 
 /// Truncates user input to `longest` characters and escapes its control characters.
-pub(crate) fn truncate(text: &str, longest: usize) -> String {
+pub fn truncate(text: &str, longest: usize) -> String {
     let mut shown: String = text.chars().take(longest).flat_map(visible).collect();
     if text.chars().nth(longest).is_some() {
         shown.push('…');
@@ -80,7 +80,7 @@ fn visible(letter: char) -> Vec<char> {
 }
 
 /// Joins words for a sentence: `a`, `b` and `c`.
-pub(crate) fn list(words: &[&str]) -> String {
+pub fn list(words: &[&str]) -> String {
     let shown: Vec<String> = words.iter().take(MAX_LISTED).map(|word| quote(word)).collect();
     let more = words.len().saturating_sub(MAX_LISTED);
     match shown.split_last() {
@@ -111,12 +111,12 @@ pub fn nearest<'a>(word: &str, candidates: impl IntoIterator<Item = &'a str>) ->
 }
 
 /// The 1-based line that contains the byte at `offset`.
-pub(crate) fn line_at(text: &str, offset: usize) -> usize {
+pub fn line_at(text: &str, offset: usize) -> usize {
     1 + text.as_bytes()[..offset.min(text.len())].iter().filter(|byte| **byte == b'\n').count()
 }
 
 /// Whether a word can be used as a name in case ids and file names.
-pub(crate) fn is_name(word: &str) -> bool {
+pub fn is_name(word: &str) -> bool {
     let fits = |letter: char| letter.is_ascii_alphanumeric() || "-_.".contains(letter);
     (1..=64).contains(&word.len()) && word.chars().all(fits)
 }

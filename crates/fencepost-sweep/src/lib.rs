@@ -7,16 +7,12 @@
 
 mod catalogue;
 mod crowds;
-pub mod edited_file;
-mod exit;
 mod guarded_run;
 mod hex;
 pub mod job;
-pub mod job_file;
 mod lone_lock;
 mod output_folder;
 mod plan_monitor;
-mod refused;
 mod results;
 mod run_monitor;
 mod seeds;
@@ -25,14 +21,11 @@ pub mod store;
 mod sweep;
 #[doc(hidden)]
 pub mod testing;
-mod text_file;
-pub mod text_stream;
 mod threads;
-pub mod whole_file;
 
 pub use catalogue::{COMPARISON, Catalogue, EmbeddedScenario, FOUR_LOCKS};
 pub use crowds::measure_crowds;
-pub use exit::Exit;
+pub use fencepost_files::{Exit, LossyText, Refused, TextFile, edited_file, text_stream, whole_file};
 pub use fencepost_model::StopFlag;
 pub use fencepost_model::partition::Partition;
 pub use fencepost_model::shell::is_unprintable;
@@ -42,7 +35,6 @@ pub use guarded_run::{
 };
 pub use output_folder::OutputFolder;
 pub use plan_monitor::{ActivePlanCall, PlanMonitor};
-pub use refused::Refused;
 pub use results::event::{EVENT_FORMAT, NotRepeated, Row, RunEvent, Started, Summary};
 pub use results::expectation::{ConditionResult, PropertyResult, RowStatus};
 pub use results::figures::{FigureShift, FigureTally, Shortfall};
@@ -58,5 +50,4 @@ pub use selection::scenario_index::{SCENARIO_FOLDER, ScenarioIndex, ScenarioSour
 pub use selection::{REGRESSIONS, RunRequest, SUITES, SelectedScenario, Selection};
 pub use store::crowds::CrowdSeries;
 pub use sweep::{SweepOptions, find_fatal_run, sweep, sweep_and_store};
-pub use text_file::{LossyText, TextFile};
 pub use threads::{each_in_parallel, in_parallel, threads};

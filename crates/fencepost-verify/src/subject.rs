@@ -2,6 +2,7 @@
 
 use crate::usual;
 use fencepost_explore::ScenarioDraft;
+use fencepost_jobfile::apply_job;
 use fencepost_model::property_name::{NO_LOST_UPDATE, SEEN_BY_CALLERS, is_added};
 use fencepost_model::{
     Alternative, Assumption, Claim, ClaimContext, ClientProfile, FaultKind, Features, LockKind, MachineSpec,
@@ -9,7 +10,7 @@ use fencepost_model::{
 };
 use fencepost_scenario::{ExternalLock, Job, Scenario, Variant, parse};
 use fencepost_sim::SimSystem;
-use fencepost_sweep::job::{apply_job, contradictions};
+use fencepost_sweep::job::contradictions;
 use fencepost_sweep::selection::named_locks;
 use fencepost_sweep::selection::origin::origin_of;
 use fencepost_sweep::{Catalogue, Refused, ScenarioIndex};

@@ -2,5 +2,5 @@
 #![no_main]
 
 libfuzzer_sys::fuzz_target!(|input: &[u8]| {
-    fencepost_scenario::parse_gc_log(input).lines();
+    fencepost_jobfile::parse_gc_log(input).lines();
 });

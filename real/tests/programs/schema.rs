@@ -3,8 +3,9 @@
 #[path = "../../../crates/fencepost-scenario/tests/it/vocabulary.rs"]
 mod vocabulary;
 
+use fencepost_jobfile::parse_job;
 use fencepost_scenario::keys::{FAULT, KeyType, fault_kinds};
-use fencepost_scenario::{advice_schema, parse_advice, schema};
+use fencepost_scenario::schema;
 use jsonschema::Validator;
 use serde_json::Value;
 use vocabulary::vocabulary;
@@ -13,8 +14,7 @@ use walkdir::WalkDir;
 /// The checked-in JSON schema, to which the first line of every scenario file points editors.
 const SHIPPED: &str = include_str!("../../../scenarios/scenario.schema.json");
 const WHOLE_SCENARIO: &str = include_str!("../../../crates/fencepost-scenario/tests/it/every_key.toml");
-const WHOLE_ADVICE: &str =
-    include_str!("../../../crates/fencepost-scenario/tests/it/advice/every_section.toml");
+const WHOLE_JOB: &str = include_str!("../../../crates/fencepost-jobfile/tests/it/every_section.toml");
 
 fn validator(schema: &Value) -> Validator {
     jsonschema::draft7::new(schema).unwrap_or_else(|error| panic!("no draft-07 schema: {error}"))
@@ -139,9 +139,9 @@ fn every_key_has_an_example_that_fits() {
 }
 
 #[test]
-fn advice_has_a_schema_of_its_own() {
-    let validator = validator(&advice_schema(&vocabulary()));
-    assert_eq!(error_text(&validator, WHOLE_ADVICE), "");
+fn job_files_have_a_schema_of_their_own() {
+    let validator = validator(&fencepost_jobfile::schema(&vocabulary()));
+    assert_eq!(error_text(&validator, WHOLE_JOB), "");
     let file = |more: &str| format!("lock = \"redis\"\n{more}\n");
     let environment = |more: &str| file(&format!("[environment]\n{more}"));
     for right in [
@@ -170,7 +170,7 @@ fn advice_has_a_schema_of_its_own() {
     ] {
         assert_ne!(error_text(&validator, &wrong), "", "this fits:\n{wrong}");
         let no_logs = |name: &str| Err(format!("{name} does not exist"));
-        assert!(parse_advice("lock.toml", &wrong, &vocabulary(), &no_logs).is_err(), "{wrong}");
+        assert!(parse_job("lock.toml", &wrong, &vocabulary(), &no_logs).is_err(), "{wrong}");
     }
 }
 

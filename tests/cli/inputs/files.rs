@@ -1,11 +1,11 @@
 //! Tests encodings, size limits, bare numbers and logs of pauses.
 
 use crate::support::{CATALOGUE, TempProject};
+use fencepost_jobfile::LoadedJob;
+use fencepost_jobfile::parse_job;
 use fencepost_model::Span;
-use fencepost_scenario::parse_advice;
-use fencepost_sweep::job_file::LoadedJob;
 
-const ADVICE: &str = "lock = { preset = 'redis-py', timeout = 10 }\n";
+const JOB: &str = "lock = { preset = 'redis-py', timeout = 10 }\n";
 
 fn utf_16(text: &str) -> Vec<u8> {
     format!("\u{feff}{text}").replace('\n', "\r\n").encode_utf16().flat_map(u16::to_le_bytes).collect()
@@ -18,9 +18,9 @@ fn every_toml_file_may_be_utf_16() {
     project.write(".config/fencepost.toml", utf_16("[profile.default]\nseeds = 3\nstore = false\n"));
     project.run("run a.toml").expect(1, &["Für Bestellungen", "3 runs"]);
     project.run("run a.toml --accept-weaker").expect(0, &["Accepted"]);
-    project.write("lock.toml", utf_16(ADVICE));
+    project.write("lock.toml", utf_16(JOB));
     let job = LoadedJob::read(&CATALOGUE.vocabulary(), &project.path("lock.toml")).unwrap();
-    assert_eq!(job.file.locks[0].advice.variant.lease(), Some(Span::from_secs(10)));
+    assert_eq!(job.file.locks[0].variant.lease(), Some(Span::from_secs(10)));
 }
 
 #[test]
@@ -84,9 +84,8 @@ fn bare_numbers_have_the_units_of_their_libraries() {
     let vocabulary = CATALOGUE.vocabulary();
     let read = |preset: &str, option: &str, number: u64| {
         let text = format!("lock = {{ preset = '{preset}', {option} = {number} }}");
-        let advice = parse_advice("lock.toml", &text, &vocabulary, &|_| unreachable!("it names no log"));
-        advice
-            .map(|advice| advice.variant.preset.expect("a preset").options.span(option))
+        let file = parse_job("lock.toml", &text, &vocabulary, &|_| unreachable!("it names no log"));
+        file.map(|mut file| file.locks.remove(0).variant.preset.expect("a preset").options.span(option))
             .map_err(|it| it.to_string())
     };
     for (number, preset, options) in [

@@ -77,7 +77,7 @@ fn suggested_commands_can_be_pasted() {
         (&["run", &scenario][..], "Next", &["replay", &case][..]),
         (&["run", &scenario, "--out", &out], "Report", &["report", &out]),
         (&["replay", &case], "--html", &["replay", &case, "--html", "story.html"]),
-        (&["new", "advice", "--out", &new], "Next", &["compare", &new]),
+        (&["new", "job", "--out", &new], "Next", &["compare", &new]),
     ] {
         let output = CommandOutput::of(project.command("").args(args));
         let text = output.stdout + &output.stderr;

@@ -4,7 +4,8 @@ use super::{assert_none, with};
 use crate::support::TempProject;
 use crate::support::hazards::hazard_answer;
 use crate::support::job::request_of;
-use fencepost_scenario::keys::{ADVICE, JOB_KEYS, KeySpec, QUANTILES, TableSpec};
+use fencepost_jobfile::keys::TOP;
+use fencepost_scenario::keys::{KeySpec, QUANTILES, TableSpec};
 use toml::Table;
 
 /// A lock that tolerates its environment.
@@ -16,6 +17,8 @@ pause = { max = '500ms' }
 round-trip = { max = '4ms' }
 holds = { max = '500ms' }
 ";
+
+const JOB_KEYS: [&str; 5] = ["job", "variant", "floor.data", "floor.two-holders", "floor.outage"];
 
 /// The path of every key that takes no table.
 fn paths(table: &TableSpec, prefix: &str) -> Vec<String> {
@@ -75,7 +78,7 @@ fn every_key_has_an_effect_or_is_named() {
     let base: &Table = &SAFE.parse().unwrap();
     let usual = outcome(base);
     let listed = with(base, "environment.pause", "{ from = 'pauses.csv', column = 'a', unit = 'ms' }");
-    let (all, mut silent) = (paths(&ADVICE, ""), Vec::new());
+    let (all, mut silent) = (paths(&TOP, ""), Vec::new());
     // All formats are read alike. `tests/jobs` tests the numbers of a job, its variants and the floors of its columns.
     let is_read = |path: &&String| *path != "format" && !JOB_KEYS.iter().any(|key| path.starts_with(key));
     for path in all.iter().filter(is_read).filter(|path| !leaves_headroom_alone(path)) {

@@ -27,6 +27,7 @@ use choice::{Choice, Objection};
 use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
 use fencepost_model::Span;
 use fencepost_scenario::{Job, Variant};
+use fencepost_sweep::Exit;
 use fencepost_sweep::job::{contradictions, request_timeout};
 use fencepost_sweep::store::StoredSweep;
 use fencepost_sweep::{Refused, each_in_parallel};
@@ -143,6 +144,12 @@ pub struct RowAnswer {
 }
 
 impl JobAnswer {
+    /// The exit code of `compare`, given that of its runs.
+    pub fn exit_after(&self, runs: Exit) -> Exit {
+        let of_bugs = self.bug_searches.iter().map(|search| search.status().exit());
+        of_bugs.chain(self.guard.as_ref().map(GuardResult::exit)).fold(runs, Exit::worst)
+    }
+
     /// Reads the answer off the table, without further runs.
     pub(crate) fn of_table(request: &Request, job: &SearchedJob<'_>) -> JobAnswer {
         let with_two_holders = request.rows_with_two_holders();

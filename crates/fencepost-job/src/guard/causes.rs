@@ -6,8 +6,8 @@ use crate::changes::steps::Steps;
 use crate::margins::table::SearchedJob;
 use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
+use fencepost_jobfile::PlacedLock;
 use fencepost_model::Span;
-use fencepost_sweep::job_file::overrides::PlacedLock;
 use fencepost_sweep::store::SettingChange;
 
 pub(super) struct Causes<'a> {

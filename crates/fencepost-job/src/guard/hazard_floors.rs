@@ -12,8 +12,8 @@ use crate::scenarios::faults::JobScenario;
 use crate::settings::is_set_to;
 use fencepost_explore::grid::Outage;
 use fencepost_explore::tolerance::amount;
+use fencepost_jobfile::{JobLock, LeastTolerance, RequiredTolerance};
 use fencepost_model::{Hazard, Span};
-use fencepost_scenario::{Advice, LeastTolerance, RequiredTolerance};
 use serde::{Deserialize, Serialize};
 
 /// A floor, with the cell that decides it.
@@ -67,7 +67,7 @@ pub(super) struct FlooredLock<'a> {
     pub job: &'a SearchedJob<'a>,
     pub row: &'a JobRow,
     pub limits: &'a LockLimits,
-    pub stated: &'a Advice,
+    pub stated: &'a JobLock,
     pub guarded: &'a GuardedLock,
 }
 

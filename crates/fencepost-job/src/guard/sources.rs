@@ -1,7 +1,7 @@
 //! Notices about the places from which a job takes its values.
 
 use super::{GuardedLock, Notice, NoticeLevel};
-use fencepost_sweep::job_file::LoadedJob;
+use fencepost_jobfile::LoadedJob;
 
 /// A warning for each value that no longer follows the same place of the application.
 pub(super) fn changed_references(now: &GuardedLock, before: &GuardedLock) -> Vec<Notice> {

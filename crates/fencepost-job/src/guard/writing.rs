@@ -7,9 +7,9 @@ use crate::margins::limits::{GuardedHarm, LockLimits};
 use crate::rows::JobRow;
 use crate::scenarios::times::work_under;
 use fencepost_explore::grid::Outage;
+use fencepost_jobfile::{LoadedJob, toml_keys};
 use fencepost_model::{Gate, Span};
 use fencepost_scenario::{Accept, Figure, Job, Variant, Vocabulary};
-use fencepost_sweep::job_file::{LoadedJob, keys};
 use toml_edit::{DocumentMut, Key};
 
 /// The oldest format that has floors for margins. Writing a newer one would lock out the builds that workflows have pinned.
@@ -69,14 +69,13 @@ fn lines(lock: &Variant, vocabulary: &Vocabulary) -> String {
 pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: Accept) -> Option<String> {
     let mut document: DocumentMut = text.parse().ok()?;
     if document.get("format").and_then(|it| it.as_integer()) < Some(FORMAT_OF_FLOORS) {
-        keys::set(&mut document, &["format".to_owned()], Some(FORMAT_OF_FLOORS.into()))?;
+        toml_keys::set(&mut document, &["format".to_owned()], Some(FORMAT_OF_FLOORS.into()))?;
     }
     let rows = Vec::from_iter(job.placed_locks().into_iter().zip(limits));
     for (placed, _) in rows.iter().filter(|(placed, _)| placed.overridden.is_none()) {
         // The rows of one lock share its floors, so the weakest sets them.
         let same_lock = rows.iter().filter(|(other, _)| other.index == placed.index);
-        let all =
-            same_lock.clone().flat_map(|(it, limits)| todays_floors(limits, it.lock().advice.variant.gate));
+        let all = same_lock.clone().flat_map(|(it, limits)| todays_floors(limits, it.lock().variant.gate));
         let mut all = Vec::from_iter(all);
         let (lock, old) = (placed.lock(), GuardedLock::of(*placed).floors);
         // A moving margin gets no floor. If its run breaks the old one, only the harm as a whole can be accepted.
@@ -98,7 +97,7 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
             && is_limited
             && !job.origins.contains_key(&path)
         {
-            keys::set(&mut document, &path, Some(Figure::Outage.to_toml(floor)))?;
+            toml_keys::set(&mut document, &path, Some(Figure::Outage.to_toml(floor)))?;
         }
         for (column, own) in &all {
             let of_column = all.iter().filter(|(other, _)| other.key() == column.key());
@@ -106,14 +105,12 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
             let is_wanted = match old.get(&column.key()) {
                 Some(old) => floor > *old || floor < *old && accept == Accept::Weaker,
                 // Behind a gate, a shorter lease shows only in the margins of two holders.
-                None => {
-                    column.harm == GuardedHarm::Data || lock.advice.variant.gate != Gate::None || !has_data
-                }
+                None => column.harm == GuardedHarm::Data || lock.variant.gate != Gate::None || !has_data,
             };
             let path =
                 Vec::from_iter(lock.table.iter().cloned().chain(column.key().split('.').map(str::to_owned)));
             if is_wanted && !job.origins.contains_key(&path) {
-                keys::set(&mut document, &path, Some(floor.to_string().into()))?;
+                toml_keys::set(&mut document, &path, Some(floor.to_string().into()))?;
             }
         }
     }

@@ -2,8 +2,8 @@
 
 use crate::rows::{JobRow, is_local};
 use crate::settings::{has_replicas, is_set_to, span_of};
+use fencepost_jobfile::JobLock;
 use fencepost_model::{Gate, Hazard, Span, UnusedValue};
-use fencepost_scenario::Advice;
 use serde::{Deserialize, Serialize};
 
 /// A figure that a margin depends on, but that the job file leaves out.
@@ -17,7 +17,7 @@ pub enum MissingFigure {
 }
 
 /// `None` if the file says enough about this hazard.
-pub(crate) fn missing_figure(stated: &Advice, row: &JobRow, hazard: Hazard) -> Option<MissingFigure> {
+pub(crate) fn missing_figure(stated: &JobLock, row: &JobRow, hazard: Hazard) -> Option<MissingFigure> {
     if hazard == Hazard::Failover && lacks_deployment(stated) {
         return Some(MissingFigure::Deployment);
     }
@@ -31,7 +31,7 @@ pub(crate) fn missing_figure(stated: &Advice, row: &JobRow, hazard: Hazard) -> O
 }
 
 /// Whether the file leaves out a key that decides what a failover loses.
-fn lacks_deployment(stated: &Advice) -> bool {
+fn lacks_deployment(stated: &JobLock) -> bool {
     let lock = &stated.variant;
     // A stated lag implies the replicas.
     let lacks = |key: &str| !stated.states(key) && stated.implied.as_ref().is_none_or(|(it, _)| *it != key);
@@ -56,7 +56,7 @@ fn lacks_deployment(stated: &Advice) -> bool {
 }
 
 /// The values that could change a margin, but that the runs leave out or replace. They are in the order of the file.
-pub(crate) fn unused_values(stated: &Advice) -> Vec<UnusedValue> {
+pub(crate) fn unused_values(stated: &JobLock) -> Vec<UnusedValue> {
     let mut all = stated.variant.unused.clone();
     for (table, key, why) in [
         ("settings.", "eviction", eviction(stated)),
@@ -79,7 +79,7 @@ pub(crate) fn unused_values(stated: &Advice) -> Vec<UnusedValue> {
     all
 }
 
-fn eviction(Advice { variant, .. }: &Advice) -> Option<String> {
+fn eviction(JobLock { variant, .. }: &JobLock) -> Option<String> {
     let is_evicted =
         is_set_to(variant, "eviction", "volatile-random") && !is_set_to(variant, "expiry", false);
     let why =
@@ -87,13 +87,13 @@ fn eviction(Advice { variant, .. }: &Advice) -> Option<String> {
     (is_evicted && variant.gate == Gate::None).then(|| why.to_owned())
 }
 
-fn short_lease(stated: &Advice) -> Option<String> {
+fn short_lease(stated: &JobLock) -> Option<String> {
     let why = "the table has no readers; write the shortest lease as `ttl`";
     (span_of(&stated.variant, "short-ttl")? > Span::ZERO).then(|| why.to_owned())
 }
 
 /// A lag is harmless to leave out if no replica can be behind when it takes over.
-fn replication_lag(stated: &Advice) -> Option<String> {
+fn replication_lag(stated: &JobLock) -> Option<String> {
     let lock = &stated.variant;
     let has = |setting| lock.settings.get(setting).is_some();
     let writes_to_majority = !has("persistence") && (has("members") || lock.server_count() > 1);

@@ -12,8 +12,9 @@ pub(crate) mod doubts;
 use crate::scenarios::faults::JobScenario;
 use crate::settings::has_replicas;
 use fencepost_explore::grid::FaultFamily;
+use fencepost_jobfile::JobLock;
 use fencepost_model::Hazard;
-use fencepost_scenario::{Advice, Variant};
+use fencepost_scenario::Variant;
 
 /// The column of the table whose margins have the unit of this hazard's measurement.
 pub const fn column_of(hazard: Hazard) -> Option<FaultFamily> {
@@ -55,7 +56,7 @@ pub(crate) fn guarded_scenarios(hazard: Hazard, lock: &Variant) -> Vec<JobScenar
 
 /// The scenarios that the floors and the measurements of a lock need. Those of a real system take minutes, so only a
 /// floor asks for them.
-pub(crate) fn needed_scenarios(stated: &Advice) -> Vec<JobScenario> {
+pub(crate) fn needed_scenarios(stated: &JobLock) -> Vec<JobScenario> {
     let lock = &stated.variant;
     let mut all = Vec::from_iter(stated.floor.iter().flat_map(|floor| guarded_scenarios(floor.hazard, lock)));
     if !lock.kind.is_real() {
@@ -65,11 +66,11 @@ pub(crate) fn needed_scenarios(stated: &Advice) -> Vec<JobScenario> {
 }
 
 /// Each hazard under `[environment]` with its size, in nanoseconds or parts per million.
-pub(crate) fn measurements(stated: &Advice) -> impl Iterator<Item = (Hazard, u64)> {
+pub(crate) fn measurements(stated: &JobLock) -> impl Iterator<Item = (Hazard, u64)> {
     Hazard::ALL.iter().filter_map(|(hazard, ..)| Some((*hazard, measurement(*hazard, stated)?)))
 }
 
-fn measurement(hazard: Hazard, stated: &Advice) -> Option<u64> {
+fn measurement(hazard: Hazard, stated: &JobLock) -> Option<u64> {
     let environment = &stated.environment;
     match hazard {
         Hazard::Pause => Some(environment.pause.as_ref()?.max.0),

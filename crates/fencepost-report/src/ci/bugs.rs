@@ -4,7 +4,6 @@ use super::finding::CiFinding;
 use crate::formatting::{counted, list};
 use fencepost_job::{BugSearch, LockBug};
 use fencepost_model::property_name::plain_description;
-use fencepost_sweep::RowStatus;
 use fencepost_sweep::store::quoted;
 
 pub(crate) fn sentence(search: &BugSearch) -> String {
@@ -27,13 +26,11 @@ fn described(bug: &LockBug) -> String {
 
 /// `None` if the lock has kept its promises.
 pub(crate) fn finding(search: &BugSearch) -> Option<CiFinding> {
-    let (status, title, text, next) = match &search.bug {
-        Some(bug) => {
-            (RowStatus::Unexpected, "has a bug", described(bug), format!("replay {}", quoted(&bug.file)))
-        }
+    let (title, text, next) = match &search.bug {
+        Some(bug) => ("has a bug", described(bug), format!("replay {}", quoted(&bug.file))),
         None if search.is_unclear => {
             let text = "some runs of the search could not be judged".to_owned();
-            (RowStatus::Unclear, "may have a bug", text, format!("verify {}", quoted(&search.lock)))
+            ("may have a bug", text, format!("verify {}", quoted(&search.lock)))
         }
         None => return None,
     };
@@ -41,7 +38,7 @@ pub(crate) fn finding(search: &BugSearch) -> Option<CiFinding> {
         scenario: String::new(),
         variant: search.lock.clone(),
         what: "bugs".to_owned(),
-        status,
+        status: search.status(),
         title: format!("{} {title}", search.lock),
         text,
         next: format!("fencepost {next}"),

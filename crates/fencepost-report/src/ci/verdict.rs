@@ -1,4 +1,4 @@
-//! The one result of a sweep, from which its exit code and all its reports come.
+//! The findings behind the exit code of a sweep, from which all its reports come.
 
 use super::finding::{CiFinding, findings, of_whole_run, weakened, worse};
 use super::review;
@@ -7,7 +7,7 @@ use crate::formatting::distinct;
 use fencepost_job::JobAnswer;
 use fencepost_job::JobScenario;
 use fencepost_sweep::store::{Comparison, RowChanges, StoredRow};
-use fencepost_sweep::{Exit, NotRepeated, RowStatus, RunEvent, Summary};
+use fencepost_sweep::{NotRepeated, RowStatus, RunEvent, Summary};
 use serde_json::json;
 
 /// The result of a sweep, with its search and its comparison. It has findings exactly if its exit code is not 0.
@@ -29,29 +29,27 @@ pub struct RunVerdict<'a> {
 }
 
 impl<'a> RunVerdict<'a> {
-    /// Judges the rows. `swept` says how many runs were repeated, and whether the sweep was stopped.
+    /// `swept` says how many runs were repeated, and whether the sweep was stopped.
     pub fn of(
         rows: &'a [StoredRow],
         not_repeated: &[NotRepeated],
         swept: &Summary,
         comparison: Option<Comparison>,
     ) -> RunVerdict<'a> {
-        let (mut summary, mut findings) = (Summary::of_stored(rows), findings(rows, not_repeated));
-        summary.take_runs(swept);
-        let mut further = Vec::from_iter(comparison.iter().flat_map(|it| worse(it, rows)));
+        let summary = Summary::judged(rows, swept, comparison.as_ref());
+        let mut findings = findings(rows, not_repeated);
+        findings.extend(comparison.iter().flat_map(|it| worse(it, rows)));
         if comparison.as_ref().is_some_and(|it| it.compared == 0) {
             let text = "after a rename, run the baseline again with the new names";
-            further.push(of_whole_run("baseline", NOTHING_IN_COMMON, text));
+            findings.push(of_whole_run("baseline", NOTHING_IN_COMMON, text));
         }
         if summary.stopped {
-            further.push(of_whole_run(
+            findings.push(of_whole_run(
                 "end",
                 "the run was stopped early",
                 "runs, searches or repeats are missing",
             ));
         }
-        summary.exit = further.iter().map(|it| it.status.exit()).fold(summary.exit, Exit::worst);
-        findings.extend(further);
         findings.sort_by_key(|finding| std::cmp::Reverse(finding.status));
         let warnings = comparison.iter().flat_map(|it| weakened(it, rows)).collect();
         let verdict = RunVerdict { rows, summary, findings, comparison, reviews: Vec::new(), warnings };
@@ -65,7 +63,7 @@ impl<'a> RunVerdict<'a> {
         let bugs = answer.into_iter().flat_map(|it| &it.bug_searches).filter_map(super::bugs::finding);
         let all = bugs.chain(answer.into_iter().flat_map(|it| &it.guard).flat_map(review::of_guard));
         let (warnings, findings): (Vec<_>, Vec<_>) = all.partition(|it| it.status == RowStatus::Ok);
-        self.summary.exit = findings.iter().map(|it| it.status.exit()).fold(self.summary.exit, Exit::worst);
+        self.summary.exit = answer.map_or(self.summary.exit, |answer| answer.exit_after(self.summary.exit));
         self.warnings.extend(warnings);
         self.reviews.extend(findings.clone());
         self.findings.splice(..0, findings);

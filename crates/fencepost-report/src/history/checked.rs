@@ -6,7 +6,6 @@ use fencepost_history::read::{
 };
 use fencepost_history::{HistoryOwnerId, HistoryRules, HistoryVerdict, NameTable, ObjectId, Report, Stamp};
 use fencepost_model::Span;
-use fencepost_sweep::Exit;
 
 /// The result of checking a history file: its verdicts, and the names and options needed to print them.
 pub struct Checked {
@@ -138,18 +137,6 @@ impl Checked {
             }
         };
         self.notes.iter().map(note).chain(sorted.map(str::to_owned)).collect()
-    }
-
-    pub fn exit(&self) -> Exit {
-        if self.report.events == 0 {
-            return Exit::NothingSelected;
-        }
-        let exits = self.report.rows.iter().map(|row| match row.opinion {
-            HistoryVerdict::Violated(_) => Exit::Unexpected,
-            HistoryVerdict::Unclear(_) => Exit::Unclear,
-            HistoryVerdict::Holds | HistoryVerdict::NotOffered => Exit::AsExpected,
-        });
-        exits.fold(Exit::AsExpected, Exit::worst)
     }
 
     /// Returns notes on what could not be checked because the history lacks the necessary data.

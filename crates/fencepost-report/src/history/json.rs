@@ -2,9 +2,10 @@
 
 use super::{Checked, story};
 use fencepost_history::{CitedEvent, LeaseTerm, PropertyVerdict};
+use fencepost_sweep::Exit;
 use serde_json::{Value, json};
 
-pub fn line(checked: &Checked) -> String {
+pub fn line(checked: &Checked, exit: Exit) -> String {
     let Checked { files, format, report, owners, keys, rules, .. } = checked;
     let rows: Vec<Value> = report.rows.iter().map(|row| property(checked, row)).collect();
     let lease = match rules.lease {
@@ -36,7 +37,7 @@ pub fn line(checked: &Checked) -> String {
         "unknown": report.unknown,
         "properties": rows,
         "not-shown": checked.not_shown(),
-        "exit": checked.exit(),
+        "exit": exit,
     });
     format!("{object}\n")
 }

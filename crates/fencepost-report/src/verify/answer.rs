@@ -1,4 +1,4 @@
-//! The answer for one lock, and its exit code.
+//! The answer for one lock.
 
 use super::limit::{LimitReport, worst_first};
 use super::promise::PromiseReport;
@@ -175,7 +175,7 @@ impl LockAnswer {
         }
     }
 
-    pub(super) fn has_failed(&self) -> bool {
+    pub fn has_failed(&self) -> bool {
         !self.broken.is_empty() || !self.contradictions.is_empty()
     }
 
@@ -239,23 +239,13 @@ impl LockAnswer {
         own.into_iter().flatten().chain(unchecked).chain(self.doubts.iter().cloned()).collect()
     }
 
-    pub fn exit(&self) -> Exit {
-        let reasons = [
-            (self.stopped, Exit::Stopped),
-            (!self.repeats, Exit::NotRepeated),
-            (self.has_failed(), Exit::Unexpected),
-            (!self.unclear().is_empty(), Exit::Unclear),
-        ];
-        reasons.into_iter().find(|(applies, _)| *applies).map_or(Exit::AsExpected, |(_, exit)| exit)
-    }
-
     /// The answer as one line of JSON, without its pictures.
-    pub fn line(&self) -> String {
+    pub fn line(&self, exit: Exit) -> String {
         let mut plain = self.clone();
         plain.broken.iter_mut().for_each(|it| it.picture.clear());
         plain.limits.iter_mut().for_each(|it| (it.run, it.picture) = Default::default());
         let mut value = serde_json::json!(crate::json::Numbered::new(plain));
-        (value["exit"], value["unclear"]) = (self.exit().code().into(), self.unclear().into());
+        (value["exit"], value["unclear"]) = (exit.code().into(), self.unclear().into());
         value["data"] = match self.data_safety().0 {
             Safety::Safe => "safe",
             Safety::NotSafe(_) => "unsafe",

@@ -228,7 +228,7 @@ impl fmt::Display for KeyType {
 
 impl KeyType {
     /// The bounds of a time, in nanoseconds. Panics if the key does not take a time.
-    pub(crate) fn times(&self) -> std::ops::RangeInclusive<i64> {
+    pub fn times(&self) -> std::ops::RangeInclusive<i64> {
         let nanos = |span: Span| i64::try_from(span.0).unwrap_or(i64::MAX);
         match self {
             KeyType::Time { min, max } => nanos(*min)..=nanos(*max),
@@ -249,7 +249,7 @@ impl KeyType {
     }
 
     /// The bounds in parts per million. Panics if the key does not take parts per million.
-    pub(crate) fn ppms(&self) -> std::ops::RangeInclusive<i64> {
+    pub fn ppms(&self) -> std::ops::RangeInclusive<i64> {
         match self {
             KeyType::Ppm { min, max } => *min..=*max,
             KeyType::Least(HazardUnit::Ppm) => 0..=super::MAX_PPM,
@@ -270,7 +270,7 @@ impl super::KeySpec {
 }
 
 impl KeyType {
-    pub(crate) fn written(&self) -> String {
+    pub fn written(&self) -> String {
         self.example("", &Vocabulary::default())
     }
 

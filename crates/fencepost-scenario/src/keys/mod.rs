@@ -1,13 +1,11 @@
-//! Defines every table and key of scenario and advice files in one place. The reader, its messages,
+//! Defines every table and key of scenario files in one place. The reader, its messages,
 //! the JSON schemas and the documentation of the files are all made from these definitions.
 
-mod advice;
 mod fault;
 mod key_type;
 mod parts;
-mod quantile;
+pub mod quantile;
 
-pub use advice::*;
 pub use fault::*;
 pub use key_type::{HazardUnit, KeyType, WordKind};
 pub use parts::*;
@@ -57,23 +55,23 @@ impl KeySpec {
     }
 }
 
-const fn key(name: &'static str, takes: KeyType, default: &'static str, about: &'static str) -> KeySpec {
+pub const fn key(name: &'static str, takes: KeyType, default: &'static str, about: &'static str) -> KeySpec {
     KeySpec { name, takes, default, about }
 }
 
-const REQUIRED: &str = "required";
-const ABSENT: &str = "absent";
+pub const REQUIRED: &str = "required";
+pub const ABSENT: &str = "absent";
 
 /// The longest pause in a log that is accepted as plausible.
-pub(crate) const DAY: Span = Span::from_secs(24 * 3600);
+pub const DAY: Span = Span::from_secs(24 * 3600);
 /// The longest time in a scenario: nine years of 365.25 days. Schedulers hold locks for days, and a
 /// run has to last longer than that. Only steps of clocks may be larger.
-pub(crate) const LONGEST: Span = Span::from_secs(9 * 31_557_600);
+pub const LONGEST: Span = Span::from_secs(9 * 31_557_600);
 /// The largest deviation of a clock's rate: an oscillator runs at half to one and a half times the
 /// true speed.
-pub(crate) const MAX_PPM: i64 = 500_000;
+pub const MAX_PPM: i64 = 500_000;
 
-const ANY_TIME: KeyType = KeyType::Time { min: Span::ZERO, max: LONGEST };
+pub const ANY_TIME: KeyType = KeyType::Time { min: Span::ZERO, max: LONGEST };
 const POSITIVE_TIME: KeyType = KeyType::Time { min: Span::from_millis(1), max: LONGEST };
 const RANDOM_TIME: KeyType = KeyType::Distribution { min: Span::ZERO };
 const NTH: KeyType = KeyType::Count { min: 1, max: 1_000_000 };
@@ -84,6 +82,12 @@ pub fn tables() -> Vec<TableSpec> {
         [TOP, CLIENTS, NETWORK, LINK, DISK, MACHINE_DISK, CLOCK, WORKLOAD, BUDGET, SEARCH, VARIANT, FAULT];
     let of_faults = FAULT.keys.iter().filter_map(KeySpec::table).copied();
     first.into_iter().chain(of_faults).chain([EXPECT, FIGURE_FLOOR, DISTRIBUTION]).collect()
+}
+
+/// The name of a table that a key of these tables takes, but that is not among them.
+pub fn unlisted_table(tables: &[TableSpec]) -> Option<&'static str> {
+    let taken = tables.iter().flat_map(|table| table.keys).filter_map(KeySpec::table);
+    taken.map(|table| table.name).find(|name| tables.iter().all(|known| known.name != *name))
 }
 
 #[cfg(test)]
@@ -106,19 +110,7 @@ mod tests {
     }
 
     #[test]
-    fn a_floor_has_every_hazard() {
-        let mut words: Vec<&str> = fencepost_model::Hazard::ALL.iter().map(|(_, word, _)| *word).collect();
-        words.extend(["data", "two-holders", "outage"]);
-        assert_eq!(FLOOR.names(), words);
-    }
-
-    #[test]
     fn every_table_that_a_key_takes_is_listed() {
-        for tables in [&tables(), ADVICE_TABLES] {
-            let listed = |table: &TableSpec| tables.iter().any(|known| known.name == table.name);
-            for table in tables.iter().flat_map(|table| table.keys).filter_map(KeySpec::table) {
-                assert!(listed(table), "{} is not among all tables", table.name);
-            }
-        }
+        assert_eq!(unlisted_table(&tables()), None);
     }
 }

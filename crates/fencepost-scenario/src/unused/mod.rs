@@ -14,7 +14,7 @@ use fencepost_model::UnusedValue;
 use std::collections::BTreeSet;
 
 /// The unused options and settings of a variant. `line_of` finds the line on which the file states a setting.
-pub(crate) fn of_lock(
+pub fn of_lock(
     variant: &Variant,
     vocabulary: &Vocabulary,
     text: &str,

@@ -1,12 +1,11 @@
-//! Tests of scenario and advice files: reading, messages and drawn plans.
+//! Tests of scenario files: reading, messages and drawn plans.
 
-mod advice;
 mod edited;
 mod external_locks;
-mod gc_logs;
+mod listed_mistakes;
+mod manual;
 mod mistakes;
 mod never_panics;
-mod pause_lists;
 mod plans;
 mod presets;
 mod reading;

@@ -1,29 +1,10 @@
-//! The message for every kind of error in a scenario or advice file.
-//!
-//! The text files beside this one list invalid files and what their authors see. To add a case, write
-//! its title, its file and a line `----`, and run the tests with `SNAPSHOTS=overwrite`.
+//! The message for every kind of error in a scenario.
 
+use crate::listed_mistakes::check;
 use crate::vocabulary::vocabulary;
-use crate::{advice, error_text, error_text_with, scenario, within};
+use crate::{error_text, error_text_with, scenario, within};
 use fencepost_model::{Fault, Plan, Target};
 use fencepost_scenario::parse;
-use snapbox::{Data, assert_data_eq};
-use std::fmt::Write;
-use std::path::Path;
-
-#[track_caller]
-fn check(cases: &str, text_of: impl Fn(&str) -> String) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/it").join(cases);
-    let known = std::fs::read_to_string(&path).expect("a list of cases");
-    let mut cases = known.split("\n==== ");
-    let mut now = cases.next().expect("a description").to_owned();
-    for case in cases {
-        let (title, case) = case.split_once('\n').expect("a title");
-        let (file, _) = case.split_once("----\n").expect("a file that ends with ----");
-        write!(now, "\n==== {title}\n{file}----\n{}\n", text_of(file).trim_end()).expect("a string");
-    }
-    assert_data_eq!(now, Data::read_from(&path, None).raw());
-}
 
 #[test]
 fn in_scenarios() {
@@ -33,12 +14,6 @@ fn in_scenarios() {
         check(&format!("mistakes/{part}.txt"), error_text);
     }
     check("mistakes/outside_claims.txt", |text| error_text_with(text, &within::words()));
-}
-
-#[test]
-fn in_advice() {
-    check("advice/mistakes.txt", advice::error_text);
-    check("advice/wrong_figures.txt", advice::error_text);
 }
 
 #[test]

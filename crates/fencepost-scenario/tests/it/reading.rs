@@ -91,24 +91,9 @@ fn a_broken_setting_makes_no_second_mistake_of_the_gate() {
     assert_eq!(text.matches("error[").count(), 1, "{text}");
 }
 
-/// Both pages end with a table of all keys. Run with `SNAPSHOTS=overwrite` to regenerate it.
 #[test]
 fn the_manual_names_every_key() {
-    const HEAD: &str = "| table | keys |\n|---|---|\n";
-    let row = |table: &keys::TableSpec| {
-        let name = table.name.trim_end_matches(" = { … }").replace('`', "");
-        let fault = keys::FAULT.key(&name).filter(|key| keys::fault_kinds().contains(&key.name));
-        let fault = fault.filter(|key| key.table().is_some_and(|own| own.about == table.about));
-        let name = fault.map_or(name, |key| format!("{}: {}", key.name, key.about));
-        format!("| {name} | {} |\n", Vec::from_iter(table.keys.iter().map(|key| key.name)).join(", "))
-    };
-    for (name, tables) in [("scenarios.md", &keys::tables()[..]), ("ci.md", keys::ADVICE_TABLES)] {
-        let path = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../docs").join(name);
-        let page = std::fs::read_to_string(&path).expect("the page exists");
-        let (text, _) = page.split_once(HEAD).expect("the page has the table");
-        let fresh = format!("{text}{HEAD}{}", tables.iter().map(row).collect::<String>());
-        snapbox::assert_data_eq!(fresh, snapbox::Data::read_from(&path, None).raw());
-    }
+    crate::manual::assert_names_every_key("scenarios.md", &keys::tables());
 }
 
 #[test]

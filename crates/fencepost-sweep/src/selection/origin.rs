@@ -1,8 +1,8 @@
 //! Gives a scenario the locks that it takes from other files: a team's designs, or the variant that a regression follows.
 
 use super::scenario_index::SCENARIO_FOLDER;
-use crate::job_file::LoadedJob;
 use crate::{Catalogue, Refused, TextFile};
+use fencepost_jobfile::LoadedJob;
 use fencepost_scenario::{FileReference, Scenario, Vocabulary, parse};
 use std::path::{Path, PathBuf};
 
@@ -34,7 +34,7 @@ fn with_designs(path: &str, text: &str, vocabulary: &Vocabulary) -> Result<Strin
         return Ok(text.to_owned());
     };
     let unreadable = |why| list.error(path, format!("`{}` cannot be read: {why}", file.display()));
-    let job = LoadedJob::of_text(vocabulary, &file, &TextFile::ADVICE.read(&file).map_err(unreadable)?)?;
+    let job = LoadedJob::of_text(vocabulary, &file, &TextFile::JOB.read(&file).map_err(unreadable)?)?;
     if let Some(place) = job.unchecked.first() {
         return Err(list.error(path, place.sentence()).into());
     }

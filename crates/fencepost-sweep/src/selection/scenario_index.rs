@@ -1,8 +1,8 @@
 //! Finds scenario files, both on disk and built in.
 
 use super::origin::{designs_file, parse_file};
-use crate::refused::cannot_read;
 use crate::{Catalogue, Refused, TextFile};
+use fencepost_files::cannot_read;
 use fencepost_scenario::{Scenario, Vocabulary};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

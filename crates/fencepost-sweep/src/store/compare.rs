@@ -6,9 +6,11 @@
 //! seed that broke it was run again. A variant without runs is not compared. The number of broken runs is reported
 //! but not judged, because any small change to the simulation shifts it.
 
+use super::FigureTrend;
 use super::count::{StoredProperty, StoredRow};
 use super::old_runs::{NEWER_PROPERTIES, current_id};
 use super::{FigureChange, MarginChange, MarginTrend, RowChanges, is_safety};
+use crate::Exit;
 use crate::{Harm, Partition, StandingKind};
 use fencepost_model::lock_name;
 use fencepost_model::partition::row_digest;
@@ -106,6 +108,20 @@ impl Comparison {
 
     pub fn worse(&self) -> impl Iterator<Item = &PropertyChange> {
         self.changes.iter().filter(|change| change.is_worse())
+    }
+
+    /// A change for the worse is unexpected. A margin that got lost, or a baseline without a row in common, is unclear.
+    pub fn exit(&self) -> Exit {
+        let is_worse = self.worse().next().is_some()
+            || self.margins(MarginTrend::Smaller).next().is_some()
+            || self.figures().any(|(_, figure)| figure.trend == FigureTrend::Worse);
+        if is_worse {
+            Exit::Unexpected
+        } else if self.compared == 0 || self.margins(MarginTrend::Unknown).next().is_some() {
+            Exit::Unclear
+        } else {
+            Exit::AsExpected
+        }
     }
 
     pub fn figures(&self) -> impl Iterator<Item = (&RowChanges, &FigureChange)> {

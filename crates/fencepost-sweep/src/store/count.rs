@@ -1,6 +1,7 @@
 //! Aggregates stored runs into one row per scenario variant, and compares each with the scenario's
 //! expectations.
 
+use super::Comparison;
 use super::files::{Finished, Head, RowHead, ScenarioHead, StoredFault, StoredRun, StoredViolation};
 use super::head::RowIndices;
 use super::searches::StoredSearch;
@@ -8,7 +9,8 @@ use crate::results::expectation::{PropertyExpectation, VerdictCounts};
 use crate::results::figures::{Required, is_stall};
 use crate::results::tally::keep_smallest_seed;
 use crate::{
-    ConditionResult, Crash, FigureTally, Harm, PropertyResult, RowStatus, Shortfall, StandingKind, Summary,
+    ConditionResult, Crash, Exit, FigureTally, Harm, PropertyResult, RowStatus, Shortfall, StandingKind,
+    Summary,
 };
 use fencepost_model::{Span, Standing};
 use fencepost_scenario::{ExpectationChange, Figure, FigureFloors, NewExpectation};
@@ -393,6 +395,14 @@ impl StoredFault {
 }
 
 impl Summary {
+    /// The totals and the exit code of a sweep. `swept` says how many runs were repeated, and whether it was stopped.
+    pub fn judged(rows: &[StoredRow], swept: &Summary, comparison: Option<&Comparison>) -> Summary {
+        let mut summary = Summary::of_stored(rows);
+        summary.take_runs(swept);
+        summary.exit = comparison.map(Comparison::exit).into_iter().fold(summary.exit, Exit::worst);
+        summary
+    }
+
     /// Totals the stored results of all scenario variants. Does not set the counts of determinism checks or
     /// the `stopped` flag, because the rows do not contain them.
     pub fn of_stored(rows: &[StoredRow]) -> Summary {

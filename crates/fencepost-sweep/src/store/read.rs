@@ -2,8 +2,8 @@
 
 use super::count::{MissingRuns, RowCounter, StoredRow};
 use super::files::{CaseHead, Head, RowHead, STORE_FORMAT, StoredRun};
-use crate::refused::cannot_read;
 use crate::{Partition, Refused};
+use fencepost_files::cannot_read;
 use fencepost_model::format_number;
 use fencepost_model::partition::row_digest;
 use serde::Deserialize;

@@ -4,8 +4,8 @@
 use super::files::{STORE_FORMAT, StoredViolation};
 use super::read::{StoredSweep, versioned};
 use super::write::{Store, json};
-use crate::refused::cannot_read;
 use crate::{Harm, OutputFolder, Refused};
+use fencepost_files::cannot_read;
 use fencepost_model::{Assumption, Roster, Span, Violation};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};

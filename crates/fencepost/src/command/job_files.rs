@@ -1,13 +1,13 @@
 //! Finds the job files of a repository.
 
+use fencepost_jobfile::{is_job, skimmed, toml_keys};
 use fencepost_sweep::Refused;
-use fencepost_sweep::job_file::{is_job, keys, skimmed};
 use fencepost_sweep::store::StoredSweep;
 use std::path::Path;
 
 const OTHER_PEOPLES_FOLDERS: [&str; 5] = ["target", "build", "node_modules", "vendor", "venv"];
 
-/// The job files and advice files below the current folder, except those in stored runs.
+/// The job files below the current folder, except those in stored runs.
 pub(super) fn find() -> Vec<String> {
     let mut all = below("");
     all.sort();
@@ -34,7 +34,7 @@ fn below(prefix: &str) -> Vec<String> {
 /// A job file with a syntax error counts too, so that it fails its check instead of being left out.
 fn is_meant_as_job(path: &Path) -> bool {
     let text = skimmed(path);
-    let all = keys::entries(&text);
+    let all = toml_keys::entries(&text);
     if all.is_empty() {
         return looks_like_job(&text);
     }

@@ -7,12 +7,12 @@ use crate::output::{print_data, print_stderr};
 use crate::output_file::{check_writable, save, save_page};
 use crate::output_kind::OutputKind;
 use fencepost_explore::grid::Grid;
+use fencepost_jobfile::toml_keys::line_of_setting;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::markdown;
 use fencepost_report::page::{DataSheets, LoadedRun, page};
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison, json};
-use fencepost_sweep::job_file::keys::line_of_setting;
 use fencepost_sweep::store::{Comparison, Head, StoredRow};
 use fencepost_sweep::{
     Catalogue, CrowdSeries, NotRepeated, Partition, Refused, Row, RunEvent, Summary, TextFile,

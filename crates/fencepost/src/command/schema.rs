@@ -1,7 +1,7 @@
-//! `fencepost schema`: prints the JSON schemas with which editors check scenario, advice and try files.
+//! `fencepost schema`: prints the JSON schemas with which editors check scenario, job and try files.
 
 use clap::{Args, ValueEnum};
-use fencepost_scenario::{advice_schema, schema as schema_of};
+use fencepost_scenario::schema as schema_of;
 use fencepost_sweep::{Catalogue, Refused};
 
 #[derive(Debug, Args)]
@@ -15,8 +15,9 @@ pub(crate) struct SchemaArgs {
 pub(crate) enum SchemaOf {
     /// Scenario files
     Scenario,
-    /// Advice files, which `fencepost compare` reads
-    Advice,
+    /// Job files, which `fencepost compare` reads
+    #[value(alias = "advice")]
+    Job,
     /// Files with options for `fencepost try`
     Try,
 }
@@ -25,7 +26,7 @@ pub(crate) fn schema(catalogue: &Catalogue, args: &SchemaArgs) -> Result<String,
     let vocabulary = catalogue.vocabulary();
     let schema = match args.of {
         SchemaOf::Scenario => schema_of(&vocabulary),
-        SchemaOf::Advice => advice_schema(&vocabulary),
+        SchemaOf::Job => fencepost_jobfile::schema(&vocabulary),
         #[cfg(not(feature = "full"))]
         SchemaOf::Try => return Err(crate::left_out::refusal("schema try")),
         #[cfg(feature = "full")]

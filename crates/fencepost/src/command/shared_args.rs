@@ -1,9 +1,9 @@
 //! The arguments that several commands have in common.
 
 use clap::{Args, ValueEnum};
+use fencepost_jobfile::keys::JOB_TIMES;
 use fencepost_model::Span;
 use fencepost_scenario::Job;
-use fencepost_scenario::keys::JOB_TIMES;
 use fencepost_sim::Runtime;
 use fencepost_sweep::Refused;
 use std::num::NonZero;

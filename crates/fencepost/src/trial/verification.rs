@@ -1,5 +1,6 @@
 //! Verifies a user's lock in an ordinary Rust test.
 
+use crate::exit_code;
 use anstream::adapter::strip_str;
 use fencepost_report::verify::{LockAnswer, text};
 use fencepost_scenario::ExternalLock;
@@ -99,5 +100,5 @@ fn search(verifier: &Verifier<'_>, effort: Effort) -> Result<VerifyResult, Strin
             format!("\nTo keep this run, save it in `scenarios/regressions`:\n\n{}", it.regression)
         }),
     );
-    Ok(VerifyResult { exit: answer.exit(), message })
+    Ok(VerifyResult { exit: exit_code::of_lock(&answer), message })
 }

@@ -2,6 +2,7 @@
 
 use super::input::{self, Input};
 use super::{CheckArgs, clocks, refused};
+use crate::exit_code;
 use fencepost_history::read::{
     EventOrder, OtherGuess, ReadError, ReadOptions, Reader, WrittenTime, printable,
 };
@@ -18,7 +19,7 @@ pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, R
     options.file_names = short_names(&args.files);
     options.sort = inputs.len() > 1 && options.order != Some(EventOrder::Lines);
     let mut checked = judge_once(args, inputs, &mut options, None)?;
-    let exit = checked.exit();
+    let exit = exit_code::of_history(&checked.report);
     let is_doubtful = match exit {
         Exit::AsExpected | Exit::NothingSelected => true,
         // A line that was not read is the likelier cause than any that the verdict names.
@@ -38,7 +39,11 @@ pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, R
         let differs = match exit {
             Exit::AsExpected => has_overlap(&other.report),
             // A field that no two owners share, such as the id of a request, would excuse any overlap.
-            _ => other.exit() == Exit::AsExpected && other.changes_hands && other.doubt.is_none(),
+            _ => {
+                exit_code::of_history(&other.report) == Exit::AsExpected
+                    && other.changes_hands
+                    && other.doubt.is_none()
+            }
         };
         if differs {
             return Err(refused(args, &question(guess, exit == Exit::AsExpected)));

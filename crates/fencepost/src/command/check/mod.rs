@@ -4,6 +4,7 @@ mod clocks;
 mod input;
 mod judging;
 
+use crate::exit_code;
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, is_stdout, save_and_say};
 use crate::output_kind::OutputKind;
@@ -110,13 +111,14 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
     check_writable(OutputKind::Diagram, args.svg.as_deref())?;
     let mut inputs = args.files.iter().map(|file| Input::open(file)).collect::<Result<Vec<_>, _>>()?;
     let checked = judge(args, &mut inputs)?;
+    let exit = exit_code::of_history(&checked.report);
     if args.svg.as_deref().is_some_and(is_stdout) {
         print_data(&diagram::svg(&checked).unwrap_or_default());
-        return Ok(checked.exit());
+        return Ok(exit);
     }
     match args.format {
         CheckFormat::Pretty => print(&text::text(&checked, terminal_width())),
-        CheckFormat::Json => print_data(&json::line(&checked)),
+        CheckFormat::Json => print_data(&json::line(&checked, exit)),
         CheckFormat::Junit => print_data(&junit::document(&checked)),
     }
     if let Some(path) = &args.svg {
@@ -125,7 +127,7 @@ pub(crate) fn check(args: &CheckArgs) -> Result<Exit, Refused> {
             None => print_stderr("nothing to draw: there is no counter-example of tenures\n"),
         }
     }
-    Ok(checked.exit())
+    Ok(exit)
 }
 
 fn refused(args: &CheckArgs, refusal: &ReadError) -> Refused {

@@ -67,7 +67,7 @@ Next  fencepost explain exclusive-grant
     let picture = diagram::svg(&checked).unwrap();
     assert!(picture.starts_with("<svg") && picture.contains("line 2"), "{picture}");
     assert!(picture.contains("a and b&lt; overlap for 5s"), "{picture}");
-    assert_eq!(checked.exit(), Exit::Unexpected);
+    assert_eq!(exit_code::of_history(&checked.report), Exit::Unexpected);
 }
 
 /// Sometimes only an old holder's late write reveals that two owners thought they held the lock. The
@@ -91,7 +91,7 @@ fn a_belief_that_a_write_shows_is_drawn_with_both_owners() {
 #[test]
 fn json_and_junit_report_the_same_violation() {
     let checked = checked(DOUBLE, &args(None)).unwrap();
-    let json: serde_json::Value = serde_json::from_str(&json::line(&checked)).unwrap();
+    let json: serde_json::Value = serde_json::from_str(&json::line(&checked, Exit::Unexpected)).unwrap();
     assert_eq!(json["properties"][0]["verdict"], "broken");
     assert_eq!(json["properties"][0]["events"][1]["line"], 2);
     assert_eq!(json["exit"], 1);
@@ -105,7 +105,7 @@ fn the_exit_code_is_the_worst_of_the_verdicts() {
     let exit = |text: &str, change: fn(&mut CheckArgs)| {
         let mut args = args(Some("owned-mutex"));
         change(&mut args);
-        checked(text, &args).unwrap().exit()
+        exit_code::of_history(&checked(text, &args).unwrap().report)
     };
     let silent: String = DOUBLE.lines().take(2).map(|line| format!("{line}\n")).collect();
     assert_eq!(exit(&silent, |_| {}), Exit::Unclear);

@@ -3,9 +3,9 @@
 use crate::output::print_stderr;
 use crate::output_file::save_edited;
 use fencepost_job::{JobAnswer, MistakeResult, OperationEffect, Request, ServerLoss};
+use fencepost_jobfile::{FILE, read_text};
 use fencepost_scenario::{ExpectationChange, NewExpectation, accept};
 use fencepost_sweep::edited_file::with_line_ends_of;
-use fencepost_sweep::job_file::{FILE, read_text};
 use fencepost_sweep::store::StoredRow;
 use fencepost_sweep::{
     Catalogue, OutputFolder, Refused, SCENARIO_FOLDER, SelectedScenario, Selection, TextFile,
@@ -31,7 +31,7 @@ pub(super) fn save_job_file(
         let path = &guard.job.path;
         let unchanged =
             |error| Refused::unreadable(path, error, "then run it again, so that it can be updated");
-        let original = TextFile::ADVICE.read_to_edit(path).map_err(unchanged)?;
+        let original = TextFile::JOB.read_to_edit(path).map_err(unchanged)?;
         save_edited(path, &with_line_ends_of(&original, text))?;
         print_stderr(&format!("Updated  {}\n", result.file));
     }

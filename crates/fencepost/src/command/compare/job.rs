@@ -14,12 +14,12 @@ use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
 use fencepost_job::{Request, Workbench, answer};
+use fencepost_jobfile::FILE;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::page::{
     DataSheets, LoadedRun, answer_line, job_summary, short_answer, story_command, whole_answer,
 };
 use fencepost_report::{grid, stored};
-use fencepost_sweep::job_file::FILE;
 use fencepost_sweep::store::{Head, MeasurementScope, StoredRequest, StoredSweep};
 use fencepost_sweep::{
     Catalogue, Exit, Refused, RunRequest, SCENARIO_FOLDER, ScenarioIndex, Seeds, Selection, StopFlag,

@@ -1,8 +1,8 @@
 //! `fencepost new`: creates files and projects to start from.
 
-mod advice;
 mod created;
 mod github_runner;
+mod job;
 mod lock;
 #[cfg(feature = "full")]
 mod regression_test;
@@ -30,9 +30,9 @@ use std::path::{Path, PathBuf};
 #[derive(Debug, Args)]
 pub(crate) struct NewArgs {
     /// `NAME` for a scenario in `scenarios/NAME.toml`; `lock NAME` for a project with your own
-    /// lock; `system NAME` for a real lock service with a client; `advice` for an advice file; `try` for a try file that fits the project here;
+    /// lock; `system NAME` for a real lock service with a client; `job` for a job file; `try` for a try file that fits the project here;
     /// `workflow` for the check on GitHub Actions that fits the repository, or `workflow job`, `workflow scenarios`,
-    /// `workflow advice`, `workflow try` or `workflow lock`; `sweep
+    /// `workflow try` or `workflow lock`; `sweep
     /// slurm`, `sweep kubernetes` or `sweep github` to split a run between machines
     #[arg(required = true, num_args = 1..=2, value_name = "WHAT")]
     pub what: Vec<String>,
@@ -89,7 +89,7 @@ pub(crate) fn new(catalogue: &Catalogue, args: &NewArgs) -> Result<String, Refus
         ["system", name] => system::new(name, out, args.language),
         #[cfg(not(feature = "full"))]
         ["system", _] => Err(crate::left_out::refusal("new system")),
-        ["advice"] => advice::new(out),
+        ["job" | "advice"] => job::new(out),
         #[cfg(feature = "full")]
         ["try"] => try_program::new(out, &args.words),
         #[cfg(not(feature = "full"))]

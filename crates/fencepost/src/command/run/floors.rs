@@ -2,8 +2,8 @@
 
 use super::expectations::edit_file;
 use crate::output::print_stderr;
+use fencepost_jobfile::toml_keys;
 use fencepost_scenario::{Accept, Figure, Scenario};
-use fencepost_sweep::job_file::keys;
 use fencepost_sweep::store::{Comparison, FigureTrend, StoredRow};
 use fencepost_sweep::{Catalogue, Refused};
 
@@ -30,7 +30,7 @@ pub(super) fn accept(
             let is_shared = scenario.own_variants().len() == 1 && !scenario.floors.has_table_for(variant);
             let table = if is_shared { vec!["floor"] } else { vec!["variant", variant, "floor"] };
             let path = Vec::from_iter(table.into_iter().chain([figure.word()]).map(str::to_owned));
-            keys::set(&mut document, &path, Some(figure.to_toml(*limit)))?;
+            toml_keys::set(&mut document, &path, Some(figure.to_toml(*limit)))?;
         }
         Some(document.to_string())
     };

@@ -279,8 +279,9 @@ fn own_folder(path: &str) -> Result<PathBuf, Refused> {
 }
 
 fn use_case(name: &str) -> Result<UseCase, Refused> {
-    UseCase::of(name).ok_or_else(|| {
-        let names: Vec<&str> = UseCase::ALL.iter().map(|(_, name, _)| *name).collect();
+    let offered = UseCase::ALL.iter().filter(|(case, ..)| *case != UseCase::Uninterrupted);
+    offered.clone().find(|(_, word, _)| *word == name).map(|(case, ..)| *case).ok_or_else(|| {
+        let names: Vec<&str> = offered.map(|(_, name, _)| *name).collect();
         Refused::bad(
             format!("`--workload` cannot be `{name}`"),
             format!("choose one of: {}", names.join(", ")),

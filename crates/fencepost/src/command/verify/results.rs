@@ -2,6 +2,7 @@
 
 use crate::command::outcome::append_to_job_summary;
 use crate::command::run::args::RunFormat;
+use crate::exit_code;
 use crate::numbered_file::{free_name, save_finding, save_working_file};
 use crate::output::{print, print_data, print_stderr};
 use crate::output_file::{save, save_page};
@@ -83,7 +84,7 @@ impl Verification {
             }
             keep_limits(outputs.out.unwrap_or(Path::new(".fencepost")), answer, &mut taken);
             match outputs.format {
-                RunFormat::Json => print_data(&answer.line()),
+                RunFormat::Json => print_data(&answer.line(exit_code::of_lock(answer))),
                 _ => print(&format!("{}{}", if index > 0 { "\n" } else { "" }, report::text(answer))),
             }
             if outputs.format == RunFormat::Github {
@@ -98,7 +99,7 @@ impl Verification {
         }
         outputs.junit.map(|path| save(OutputKind::Junit, path, &report::junit(&self.answers))).transpose()?;
         save_page("Page      ", outputs.html, outputs.out, || Ok(report::page(&self.answers)))?;
-        Ok(self.answers.iter().map(LockAnswer::exit).fold(Exit::AsExpected, Exit::worst))
+        Ok(self.answers.iter().map(exit_code::of_lock).fold(Exit::AsExpected, Exit::worst))
     }
 }
 

@@ -11,7 +11,7 @@ use super::{CreatedFiles, check_free};
 use fencepost_sweep::{Refused, SCENARIO_FOLDER};
 use std::path::{Path, PathBuf};
 
-const KINDS: [&str; 5] = ["job", "scenarios", "advice", "try", "lock"];
+const KINDS: [&str; 4] = ["job", "scenarios", "try", "lock"];
 
 /// The start of a step whose script needs `$base`, the commit to compare with. That is empty if there is none.
 const BASELINE: &str = r#"        # The baseline is the branch that a pull request goes into, or this branch before the push.
@@ -35,9 +35,12 @@ pub(super) fn new(
     parts: Option<u64>,
     program: &[String],
 ) -> Result<String, Refused> {
-    let kind = kind.unwrap_or_else(|| fitting_kind());
-    let name = if kind == "advice" { "job" } else { kind };
-    let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{name}.yml")), Path::to_owned);
+    let kind = match kind {
+        None => fitting_kind(),
+        Some("advice") => "job",
+        Some(kind) => kind,
+    };
+    let path = out.map_or(PathBuf::from(format!(".github/workflows/fencepost-{kind}.yml")), Path::to_owned);
     if kind != "try" && (!program.is_empty() || parts.is_some()) {
         return Err(Refused::bad(
             "only `new workflow try` takes a program or `--parts`",
@@ -49,7 +52,6 @@ pub(super) fn new(
     let next: &str = match kind {
         "job" => &job_files::write(&path, binary, &mut created)?,
         "scenarios" => scenario_suite::write(&path, binary, &mut created)?,
-        "advice" => &job_files::write_with_template(&path, binary, &mut created)?,
         #[cfg(feature = "full")]
         "try" => {
             program_check::write(&path, binary, parts, program, &mut created)?;
@@ -65,7 +67,7 @@ pub(super) fn new(
             "cargo test"
         }
         other => {
-            let help = "`job` guards your job files, `advice` also writes one, `scenarios` runs your scenarios, \
+            let help = "`job` guards your job files, `scenarios` runs your scenarios, \
                         `try` tests your program, `lock` tests a lock in Rust";
             return Err(Refused::no_such("workflow", other, KINDS, help));
         }
@@ -92,6 +94,6 @@ fn fitting_kind() -> &'static str {
     } else if scenario_suite::has_scenarios().is_ok_and(|has| has) {
         "scenarios"
     } else {
-        "advice"
+        "job"
     }
 }
