@@ -4,7 +4,8 @@ use crate::support::TempProject;
 use crate::support::hazards::{broken_property, floor, verdict};
 use fencepost_job::MissingFigure;
 use fencepost_job::guard::FloorVerdict::{Broken, Kept, Lacks, NotMeasured, StopsSooner, TooSlow};
-use fencepost_model::property_name::{NO_LOST_UPDATE, NO_SKIPPED_JOB, PROGRESS};
+use fencepost_model::property_name::{NO_LOST_UPDATE, NO_SKIPPED_JOB};
+use fencepost_sweep::Harm;
 
 const DURABLE: &str =
     "lock = 'redis'\nsettings.persistence = 'aof-always'\njob = { lease = '2s', work = '300ms' }";
@@ -86,8 +87,9 @@ fn a_lock_without_an_expiry_gets_stuck_even_behind_a_check() {
             broken_property(&format!(
                 "lock = {{ preset = 'redis-py'{keys} }}\ngate = 'if-version'\njob.work = '1s'\nfloor.{floor}"
             ))
+            .map(|property| Harm::of_property(&property))
         };
-        assert_eq!([with(""), with(", timeout = '10s'")], [Some(PROGRESS.to_owned()), None], "{floor}");
+        assert_eq!([with(""), with(", timeout = '10s'")], [Some(Harm::Progress), None], "{floor}");
     }
 }
 

@@ -60,15 +60,15 @@ fn a_lock_that_fails_without_a_fault_has_no_headroom() {
 #[ignore = "needs the gate"]
 fn a_restart_must_not_outlast_the_lease() {
     let after = |downtime: &str| {
-        let lock = "lock = { preset = 'redisson-rlock', lockWatchdogTimeout = '15s', replicas = 0, persistence = 'aof-always' }";
+        let lock = "lock = { preset = 'redisson-rlock', replicas = 0, persistence = 'aof-always' }";
         headroom(
-            &format!("{lock}\njob.work = '20s'\nenvironment.failover.detect = '{downtime}'"),
+            &format!("{lock}\njob.work = '10m'\nenvironment.failover.detect = '{downtime}'"),
             Hazard::Failover,
         )
         .headroom
     };
-    assert!(matches!(after("2s"), Headroom::Left(_)));
-    assert!(matches!(after("20s"), Headroom::Short(_)));
+    assert!(matches!(after("5s"), Headroom::Left(_)));
+    assert!(matches!(after("40s"), Headroom::Short(_)));
 }
 
 #[test]

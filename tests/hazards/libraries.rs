@@ -1,10 +1,12 @@
 //! Holds the cells of presets against what is known about their libraries, from their source code and from real runs.
 
-use crate::support::ROOT;
 use crate::support::hazards::{floor, safe_millis, verdict};
+use crate::support::job::request_of_file;
+use crate::support::{CATALOGUE, ROOT, TempProject};
 use fencepost_explore::grid::Outage;
-use fencepost_job::JobScenario::{ClockJumps, HolderPauses, ServersLost, ServersRefuse};
+use fencepost_job::JobScenario::{ClockJumps, HolderDies, HolderPauses, ServersLost, ServersRefuse};
 use fencepost_job::guard::FloorVerdict::{Broken, Kept};
+use std::path::Path;
 
 /// A preset with work of this length, on a network like that of the real runs.
 fn file(preset: &str, work: &str) -> String {
@@ -29,6 +31,18 @@ fn surveyed(id: &str, question: &str) -> u64 {
     (text.trim_end_matches(" s").parse::<f64>().expect("the answer is a time") * 1e3) as u64
 }
 
+/// Asks the random runs, because the idle periods of the search lengthen an outage.
+fn is_free_after_death(file: &str, millis: u64) -> bool {
+    let selection = request_of_file(file).selection(&CATALOGUE, Path::new("scenarios")).unwrap();
+    let chosen = selection.scenarios.iter().find(|it| it.scenario.id == HolderDies.word()).unwrap();
+    let project = TempProject::new();
+    project.write(
+        "dies.toml",
+        format!("{}\n[floor]\noutage = '{millis}ms'\njobs-per-second = 0\n", chosen.scenario.text()),
+    );
+    project.run("run dies.toml --seeds 20").code == 0
+}
+
 /// The comparison allows for the survey's rounding to 0.1 s.
 #[test]
 #[ignore = "needs the gate"]
@@ -38,18 +52,24 @@ fn cells_are_close_to_real_libraries_and_never_more_optimistic() {
         ("redis-py", "'redis-py', timeout = '30s'", "500ms"),
         ("redsync", "'redsync'", "500ms"),
         ("redlock4", "'node-redlock', version = '4', duration = '30s'", "500ms"),
-        ("python-redis-lock", "'python-redis-lock', expire = '30s', auto_renewal = true", "1m"),
+        // The survey pauses before a renewal. A pause during one would also run into the socket's time-out.
+        (
+            "python-redis-lock",
+            "'python-redis-lock', expire = '30s', auto_renewal = true, socket_timeout = '1m'",
+            "1m",
+        ),
         ("redisson", "'redisson-rlock'", "1m"),
         ("etcd-concurrency", "'etcd-mutex', members = 1", "2m"),
         ("curator", "'curator-mutex', members = 1", "1m"),
-        ("consul-api", "'consul-lock', members = 1, agent-fails-too = false", "7500ms"),
+        ("consul-api", "'consul-lock', members = 1, agent-fails-too = false", "500ms"),
     ] {
         let pause = safe_pause(preset, work);
         let death = floor(&format!("{}\nfloor.death = 'hold'", file(preset, work))).outage;
         let Some(Outage::Lasts(death)) = death else { panic!("{id}: {death:?}") };
         let (real_pause, real_death) = (surveyed(id, "pause"), surveyed(id, "dead-holder"));
         let is_close = (real_pause * 9 / 10..=real_pause + 100).contains(&pause)
-            && (real_death - 100..=real_death * 115 / 100).contains(&death.as_millis());
+            && death.as_millis() >= real_death - 100
+            && is_free_after_death(&file(preset, work), real_death * 115 / 100);
         if !is_close {
             differences.push(format!(
                 "{id}: simulated {pause} ms and {death}, measured {real_pause} and {real_death} ms"
@@ -219,7 +239,9 @@ fn redlock_stops_renewing_after_its_extensions() {
         let settings =
             format!("nodes = 1, ttl = '3s', renew = '1s', loss-notice = false, extensions = {extensions}");
         safe_millis(
-            &format!("lock = 'redlock'\nsettings = {{ {settings} }}\njob.work = '10s'"),
+            &format!(
+                "lock = 'redlock'\nsettings = {{ {settings} }}\njob = {{ work = '10s', latency = '2ms' }}"
+            ),
             &[HolderPauses],
         )
     };
@@ -236,9 +258,7 @@ fn a_lease_may_last_a_year() {
 #[test]
 fn redsync_gets_a_warning_unless_it_tries_only_once() {
     for (tries, warns) in [(32, true), (1, false)] {
-        let request = crate::support::job::request_of_file(&format!(
-            "lock = {{ preset = 'redsync', WithTries = {tries} }}"
-        ));
+        let request = request_of_file(&format!("lock = {{ preset = 'redsync', WithTries = {tries} }}"));
         let chosen = request.rows[0].lock.preset.as_ref().expect("the lock is a preset");
         let warnings = (chosen.preset.warnings)(&chosen.options);
         assert_eq!(warnings.concat().contains("redsync.WithTries(1)"), warns);

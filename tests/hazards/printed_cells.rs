@@ -146,11 +146,9 @@ fn every_preset_has_the_scenarios_of_every_floor() {
         if seen.insert(chosen.preset.name) {
             let selection = request.selection(&CATALOGUE, Path::new("scenarios")).unwrap();
             let has = |id: &str| selection.scenarios.iter().any(|it| it.scenario.id == id);
-            assert!(
-                has("job-keeps-lock-cut") && has("job-lost-reply") && has("job-refused"),
-                "{}",
-                chosen.preset.name
-            );
+            let has_servers = request.rows[0].lock.server_count() > 0;
+            let found = ["job-keeps-lock-cut", "job-refused", "job-lost-reply"].map(has);
+            assert_eq!(found, [has_servers, has_servers, true], "{}", chosen.preset.name);
         }
     }
     assert_eq!(seen.len(), CATALOGUE.presets().len());

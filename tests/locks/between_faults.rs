@@ -106,7 +106,7 @@ fn verify_finds_each_bug_and_nothing_else() {
             settings,
             bug,
         });
-        let result = verify("mine", system).setting("ttl", "2s").effort(0.1).run().unwrap();
+        let result = verify("mine", system).setting("max-hold", "30s").effort(0.1).run().unwrap();
         let exit = if expected.is_some() { Exit::Unexpected } else { Exit::AsExpected };
         if result.exit != exit
             || expected.is_some_and(|property| !result.message.contains(&format!("({property})")))

@@ -39,7 +39,7 @@ fencepost_model::named! {
 impl FaultFamily {
     /// The family of one of a job's scenarios, if its faults do not tell it. In other suites a drift counts as clock skew,
     /// which their JSON relies on.
-    fn of_job_scenario(id: &str) -> Option<FaultFamily> {
+    pub(super) fn of_job_scenario(id: &str) -> Option<FaultFamily> {
         match id {
             "job-drift" => Some(FaultFamily::Drift),
             "job-refused" => Some(FaultFamily::Refused),

@@ -1,5 +1,6 @@
 //! Arranges the rows of a stored run as tables of locks and scenarios.
 
+use super::FaultFamily;
 use super::{Cell, Doubt, Harm, RunHarms};
 use fencepost_model::SettingValue;
 use fencepost_sweep::NotRepeated;
@@ -122,7 +123,10 @@ impl GridTable {
                 self.locks.len() - 1
             });
             let lock = &mut self.locks[index];
-            lock.note_differences(&row.head);
+            // Such a scenario changes a setting only to single out its fault.
+            if !FaultFamily::of_job_scenario(&row.head.scenario).is_some_and(FaultFamily::is_on_request) {
+                lock.note_differences(&row.head);
+            }
             lock.cells.resize(self.columns.len() - 1, None);
             lock.cells.push(Some(cell));
         }

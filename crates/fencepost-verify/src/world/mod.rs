@@ -8,6 +8,7 @@ mod dice;
 mod faults;
 mod frame;
 mod late_release;
+mod long_hang;
 mod protocol;
 mod rehearsal;
 mod renewals;
@@ -76,6 +77,9 @@ impl World {
         let (kind, is_meant_tame, mut conditions) = match number {
             REHEARSAL => (WorldKind::Protocol, false, Rehearsal::conditions(subject, vocabulary)),
             FIRST_SLOW_STEP.. => usual(slow_step::conditions(subject, vocabulary, number)),
+            _ if let Some(conditions) = long_hang::conditions(subject, vocabulary, number) => {
+                (WorldKind::Slow, false, conditions)
+            }
             _ if aims_at_protocol(subject, rehearsal, number) => {
                 usual(protocol::draw(subject, rehearsal, vocabulary, number))
             }
