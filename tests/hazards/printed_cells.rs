@@ -147,8 +147,13 @@ fn every_preset_has_the_scenarios_of_every_floor() {
             let selection = request.selection(&CATALOGUE, Path::new("scenarios")).unwrap();
             let has = |id: &str| selection.scenarios.iter().any(|it| it.scenario.id == id);
             let has_servers = request.rows[0].lock.server_count() > 0;
-            let found = ["job-keeps-lock-cut", "job-refused", "job-lost-reply"].map(has);
-            assert_eq!(found, [has_servers, has_servers, true], "{}", chosen.preset.name);
+            let found = ["job-keeps-lock-cut", "job-lost-reply"].map(has);
+            assert_eq!(found, [has_servers, true], "{}", chosen.preset.name);
+            let lock = &request.rows[0].lock;
+            let renews_in_work = lock.renewal().is_some_and(|it| Some(it) < request.rows[0].job.work);
+            if has_servers && (renews_in_work || lock.lease().is_none()) {
+                assert!(has("job-refused") && has("job-keeps-lock-refused"), "{}", chosen.preset.name);
+            }
         }
     }
     assert_eq!(seen.len(), CATALOGUE.presets().len());

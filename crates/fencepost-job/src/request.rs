@@ -162,7 +162,10 @@ impl Request {
 
     fn needs(&self, scenario: JobScenario) -> bool {
         match scenario.is_on_request() {
-            true => self.hazard_scenarios().contains(&scenario),
+            true => {
+                self.hazard_scenarios().contains(&scenario)
+                    && self.rows.iter().any(|row| scenario.can_affect(row))
+            }
             false => scenario.matters_to(self.rows[0].kind()),
         }
     }

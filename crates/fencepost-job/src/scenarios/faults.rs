@@ -65,7 +65,12 @@ impl JobScenario {
     pub fn text(self, rows: &[JobRow], vocabulary: &Vocabulary) -> String {
         let all = Vec::from_iter(rows.iter().map(|row| Times::of(&row.job, &row.lock)));
         let schedule = |row: &JobRow| self.schedule(row, Times::of(&row.job, &row.lock));
-        let mut file = ScenarioWriter::new(self.meaning(), SEEDS, &rows[0].job, schedule(&rows[0]));
+        let mut job = rows[0].job;
+        if self.refuses() && !rows.iter().any(|row| row.lock.is_semaphore()) {
+            // The fault is about the holder's retries, and one rival shows what becomes of them.
+            job.clients = job.clients.or(Some(2));
+        }
+        let mut file = ScenarioWriter::new(self.meaning(), SEEDS, &job, schedule(&rows[0]));
         let longest = rows.iter().map(|row| schedule(row).length).max().unwrap_or_default();
         let steps = longest.as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         if steps > Budget::default().steps {
@@ -96,6 +101,13 @@ impl JobScenario {
     /// Whether a job has this scenario only if a floor or a measurement of its file needs it.
     pub(crate) fn is_on_request(self) -> bool {
         self.refuses() || self.keeps_lock() || self == JobScenario::ReplyLost
+    }
+
+    /// Refused connections differ from silence only for a holder that depends on its servers while it works.
+    pub(crate) fn can_affect(self, row: &JobRow) -> bool {
+        let Times { work, .. } = Times::of(&row.job, &row.lock);
+        let renews_in_work = row.lock.renewal().is_some_and(|interval| interval <= work + work);
+        !self.refuses() || renews_in_work || row.lock.features().keep_alive || row.lock.lease().is_none()
     }
 
     fn refuses(self) -> bool {
