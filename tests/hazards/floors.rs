@@ -207,3 +207,17 @@ fn only_a_sound_check_and_a_timely_commit_cure_a_pause() {
     let with = |commit| verdict(&format!("{DURABLE}\ncommit = '{commit}'\nfloor.pause = '200ms'"));
     assert_eq!(["before-release", "after-release"].map(with), [Kept, Broken]);
 }
+
+/// The library retries a renewal until its lease has ended, and only then tells the holder.
+#[test]
+#[ignore = "needs the gate"]
+fn a_floor_for_lost_replies_covers_the_loss_of_every_renewal() {
+    let options =
+        "duration = '20s', using = true, automaticExtensionThreshold = '4s', commandTimeout = '300ms'";
+    let with = |work| {
+        verdict(&format!(
+            "lock = {{ preset = 'node-redlock', {options} }}\njob.work = '{work}'\nfloor.lost-reply = 'hold'"
+        ))
+    };
+    assert_eq!(["1s", "25s"].map(with), [Kept, Broken]);
+}

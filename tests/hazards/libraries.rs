@@ -67,6 +67,7 @@ fn cells_are_close_to_real_libraries_and_never_more_optimistic() {
         let death = floor(&format!("{}\nfloor.death = 'hold'", file(preset, work))).outage;
         let Some(Outage::Lasts(death)) = death else { panic!("{id}: {death:?}") };
         let (real_pause, real_death) = (surveyed(id, "pause"), surveyed(id, "dead-holder"));
+        println!("{id}: pause {pause} ms");
         let is_close = (real_pause * 9 / 10..=real_pause + 100).contains(&pause)
             && death.as_millis() >= real_death - 100
             && is_free_after_death(&file(preset, work), real_death * 115 / 100);
@@ -96,12 +97,19 @@ fn renewal_fails_as_it_does_in_each_library() {
         (format!("{python}, version = '8.0.0', retries = 10"), "20s", 100..=3_100),
         ("'redisson-rlock'".to_owned(), "40s", 17_000..=18_000),
         ("'redisson-rlock', retryAttempts = 0".to_owned(), "40s", 9_900..=11_000),
+        // The real library survived 4 s, and not 8 s.
+        (
+            "'redisson-rlock', version = '3.52.0', lockWatchdogTimeout = '15s'".to_owned(),
+            "20s",
+            4_000..=7_999,
+        ),
         // Redisson 3.17's watchdog stops once all retries of one renewal have failed, after three intervals of 1.5 s.
         ("'redisson-rlock', version = '3.17.7'".to_owned(), "45s", 4_400..=4_500),
         // node-redlock's `using` has no time-out, and waits for ever for the reply to an extension.
         ("'node-redlock', duration = '8s', using = true".to_owned(), "12s", 100..=650),
     ] {
         let found = safe_outage(&preset, work);
+        println!("{preset}: {found} ms");
         differences.extend((!millis.contains(&found)).then(|| format!("{preset}: {found} ms")));
     }
     assert!(differences.is_empty(), "{differences:#?}");

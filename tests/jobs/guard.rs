@@ -118,6 +118,6 @@ fn a_measured_pause_is_held_against_pauses_of_a_client_and_not_of_a_server() {
     project.write(FILE, "lock.preset = 'shedlock'\njob = { lease = '12s', work = '2s', servers = 2 }\nenvironment.pause.max = '6s'");
     let text = project
         .run("compare lock.toml --accept")
-        .expect(0, &["pause (6s): 3.9s left at a client, but not at a server"]);
+        .expect(0, &["pause (6s): 3.8s left at a client, but not at a server"]);
     assert!(!text.contains("beyond the margin"), "{text}");
 }

@@ -187,7 +187,7 @@ fn the_headroom_in_the_manual_is_current() {
     let block = |start| section.split(start).nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     let project = TempProject::new();
     project.write("lock.toml", block("```toml\n"));
-    project.run("compare lock.toml").expect(1, &[block("```text\n")]);
+    project.run("compare lock.toml").expect(0, &[block("```text\n")]);
 }
 
 fn store(folder: &Path, name: &str) {

@@ -99,7 +99,8 @@ fn a_bug_is_reported_once() {
     });
     let result = fencepost::verify("mine", careless).setting("ttl", "2s").effort(0.1).run().unwrap();
     assert_eq!(result.exit, fencepost::Exit::Unexpected, "{}", result.message);
-    assert_eq!(result.message.matches("(ownership)").count(), 1, "{}", result.message);
+    assert_eq!(result.message.matches("BROKEN").count(), 1, "{}", result.message);
+    assert!(result.message.contains("ownership"), "{}", result.message);
 }
 
 /// The first steps of a newcomer: create a project from the template, outside the checkout, and run

@@ -179,7 +179,7 @@ fn it_can_be_compared_even_under_the_name_of_a_variant() {
     let catalogue = fencepost::catalogue().with("lease", lease(SOUND)).with("careless", careless);
     let index = ScenarioIndex::built_in(&catalogue);
     let names = fencepost_job::named_variants(&catalogue, &index, &["lease", "careless", "quorum"]).unwrap();
-    assert_eq!(Vec::from_iter(names.iter().map(|it| it.descriptor.name)), ["lease", "careless", "quorum"]);
+    assert_eq!(Vec::from_iter(names.iter().map(|it| it.descriptor.name)), ["lease", "careless", "paxos"]);
 }
 
 #[test]

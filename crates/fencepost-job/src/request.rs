@@ -157,7 +157,8 @@ impl Request {
     /// The scenarios that the measurements of a job file need, and its floors directly under `[floor]`.
     pub fn hazard_scenarios(&self) -> Vec<JobScenario> {
         let locks = self.guard().into_iter().flat_map(|guard| guard.job.placed_locks());
-        locks.flat_map(|placed| needed_scenarios(placed.lock())).collect()
+        let named = self.rows.iter().filter(|row| row.cure_of.is_none());
+        locks.zip(named).flat_map(|(placed, row)| needed_scenarios(placed.lock(), row)).collect()
     }
 
     fn needs(&self, scenario: JobScenario) -> bool {

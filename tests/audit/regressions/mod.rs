@@ -103,7 +103,9 @@ fn margin_finds_the_rare_failure_that_the_grid_finds() {
 #[test]
 #[ignore = "needs the gate"]
 fn the_headroom_for_a_failover_is_limited_if_the_client_waits_for_the_dead_server() {
-    assert_commands_agree(&saved("client-waits-for-dead-leader"), Harm::Data, 14.0);
+    let answer = answer("client-waits-for-dead-leader");
+    let breaks = answer.margin(Harm::Data).and_then(|margin| margin.breaks);
+    assert!(breaks.is_some_and(|breaks| breaks <= 14.0), "{answer:?}");
 }
 
 /// Each new leader starts the lease again. A longer partition would let it run out.

@@ -89,8 +89,7 @@ impl FlooredLock<'_> {
             LeastTolerance::UpTo(size) => Some(amount(size)),
             LeastTolerance::Hold => None,
         };
-        let mut cells =
-            HazardCell::all(self.job, self.row, hazard, &guarded_scenarios(hazard, &self.row.lock));
+        let mut cells = HazardCell::all(self.job, self.row, hazard, &guarded_scenarios(hazard, self.row));
         // The size of this floor is an outage, so no crash at all may do harm.
         let fault = size.filter(|_| hazard != Hazard::Death);
         // Faults outlast the lease, and so stand for any size. A drift does not get that far.

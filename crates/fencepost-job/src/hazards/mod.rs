@@ -9,7 +9,9 @@
 pub(crate) mod cell;
 pub(crate) mod doubts;
 
+use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
+use crate::scenarios::times::Times;
 use crate::settings::has_replicas;
 use fencepost_explore::grid::FaultFamily;
 use fencepost_jobfile::JobLock;
@@ -44,11 +46,17 @@ pub(crate) fn measured_scenarios(hazard: Hazard, lock: &Variant) -> &'static [Jo
 }
 
 /// The scenarios that a floor covers. They include the whole column that has its name, so that the two cannot disagree.
-pub(crate) fn guarded_scenarios(hazard: Hazard, lock: &Variant) -> Vec<JobScenario> {
-    let mut all = measured_scenarios(hazard, lock).to_vec();
+pub(crate) fn guarded_scenarios(hazard: Hazard, row: &JobRow) -> Vec<JobScenario> {
+    let mut all = measured_scenarios(hazard, &row.lock).to_vec();
     match hazard {
         Hazard::Pause => all.push(JobScenario::LeaderPauses),
         Hazard::Unreachable => all.push(JobScenario::Split),
+        // To lose every renewal is to lose the servers.
+        Hazard::LostReply
+            if row.lock.renewal().is_some_and(|it| it < Times::of(&row.job, &row.lock).work) =>
+        {
+            all.push(JobScenario::ServersLost);
+        }
         _ => {}
     }
     all
@@ -56,9 +64,9 @@ pub(crate) fn guarded_scenarios(hazard: Hazard, lock: &Variant) -> Vec<JobScenar
 
 /// The scenarios that the floors and the measurements of a lock need. Those of a real system take minutes, so only a
 /// floor asks for them.
-pub(crate) fn needed_scenarios(stated: &JobLock) -> Vec<JobScenario> {
+pub(crate) fn needed_scenarios(stated: &JobLock, row: &JobRow) -> Vec<JobScenario> {
     let lock = &stated.variant;
-    let mut all = Vec::from_iter(stated.floor.iter().flat_map(|floor| guarded_scenarios(floor.hazard, lock)));
+    let mut all = Vec::from_iter(stated.floor.iter().flat_map(|floor| guarded_scenarios(floor.hazard, row)));
     if !lock.kind.is_real() {
         all.extend(measurements(stated).flat_map(|(hazard, _)| measured_scenarios(hazard, lock)));
     }
