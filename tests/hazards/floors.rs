@@ -221,3 +221,30 @@ fn a_floor_for_lost_replies_covers_the_loss_of_every_renewal() {
     };
     assert_eq!(["1s", "25s"].map(with), [Kept, Broken]);
 }
+
+#[test]
+fn a_lock_without_servers_cannot_lose_them() {
+    let project = TempProject::new();
+    project.write(
+        "lock.toml",
+        "lock = { preset = 'go-lockfile', mount = 'local' }\njob.work = '1s'\nfloor.unreachable = '8s'",
+    );
+    project.run("compare lock.toml").expect(0, &["unreachable = 8s: no target"]);
+}
+
+/// One acquire then waits for the lookups of three clients of Sentinel at once.
+#[test]
+fn redlock_with_sentinels_is_not_blamed_for_a_loop_when_all_servers_refuse() {
+    let project = TempProject::new();
+    project.write(
+        "s.toml",
+        "title = 'Refused'\nseeds = 3\nlength = '6s'\n[[fault]]\nat = '1s'\nkill = { who = 'servers', restart-after = '4s' }\n\
+         [variant.it]\nlock = { preset = 'node-redlock', servers = 3, replicas = 1, persistence = 'aof-always' }",
+    );
+    let output = project.run("run s.toml -v");
+    assert!(
+        output.stdout.contains("kill 3 fired") && !output.stdout.contains("well-behaved"),
+        "{}",
+        output.stdout
+    );
+}

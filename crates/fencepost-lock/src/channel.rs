@@ -39,12 +39,16 @@ impl Notify {
     pub fn notified(&self) -> impl Future<Output = ()> + 'static {
         let shared = self.shared.clone();
         let seen = shared.borrow().rounds;
+        let mut registered: Option<Waker> = None;
         poll_fn(move |context| {
             let mut shared = shared.borrow_mut();
             if shared.rounds > seen {
                 return Poll::Ready(());
             }
-            shared.wakers.push(context.waker().clone());
+            // With a waker for each poll, the wake-ups of a task that waits for several notifications would multiply.
+            if !registered.as_ref().is_some_and(|waker| waker.will_wake(context.waker())) {
+                shared.wakers.push(registered.insert(context.waker().clone()).clone());
+            }
             Poll::Pending
         })
     }

@@ -110,7 +110,7 @@ impl FlooredLock<'_> {
             FloorVerdict::Lacks(figure)
         } else if hazard == Hazard::KeepsLock && is_set_to(&self.row.lock, "stop-at", "suspended") {
             FloorVerdict::StopsSooner
-        } else if cells.is_empty()
+        } else if cells.is_empty() && self.row.lock.server_count() > 0
             || cells.iter().any(|cell| is_unsettled(cell) && !cell.tolerated.is_moving())
         {
             FloorVerdict::NotMeasured
