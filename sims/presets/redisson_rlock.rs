@@ -29,7 +29,8 @@ pub(super) const PRESET: Preset = Preset {
         /// number of retries of a command
         "retryAttempts" = 4, number(0, 100) => "command-retries = retryAttempts, of extensions and releases; as many spare-connections";
         /// pause between retries; in the library a strategy, by default `EqualJitterDelay` from 1 s to 2 s
-        "retryDelay" = Span::from_secs(1), TIME => "command-retry-interval = retryDelay";
+        "retryDelay" = Span::from_secs(1), TIME
+            => "command-retry-interval = retryDelay; for 1 s, renew / retryAttempts if that is from 1 s to 2 s";
         /// pause between retries in versions before 3.48, in milliseconds; `0s` for none
         "retryInterval" = Span::ZERO, TIME
             => "command-retry-interval = retryInterval, instead of `retryDelay`";
@@ -84,8 +85,18 @@ fn warnings(options: &Settings) -> Vec<String> {
 /// The watchdog's timer fires at the next tick of a wheel. `ServiceManager.initTimer` chooses a tick of at most this length.
 const LONGEST_TICK: Span = Span::from_millis(100);
 
+const USUAL_DELAYS: std::ops::RangeInclusive<Span> = Span::from_secs(1)..=Span::from_secs(2);
+
 const RETRIES_BEFORE_3_48: &[(&str, MakeValue)] =
     &[("retryAttempts", || 3.into()), ("retryInterval", || Span::from_millis(1_500).into())];
+
+/// The default pauses are random. The shortest are the worst, unless longer ones let the retries of a renewal take a whole
+/// interval: the next renewal then comes after the lease has ended.
+fn worst_retry_delay(options: &Settings, renew: Span) -> Span {
+    let delay = options.span("retryDelay");
+    let filling = Span(renew.0 / options.number("retryAttempts").max(1));
+    if delay == *USUAL_DELAYS.start() && USUAL_DELAYS.contains(&filling) { filling } else { delay }
+}
 
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let (ttl, renew) = match time_if_set(options, "leaseTime") {
@@ -96,7 +107,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         }
     };
     let least = Span::from_millis(1);
-    let again = time_if_set(options, "retryInterval").unwrap_or_else(|| options.span("retryDelay"));
+    let again = time_if_set(options, "retryInterval").unwrap_or_else(|| worst_retry_delay(options, renew));
     let mut settings = vec![
         ("ttl", ttl.max(least).into()),
         ("renew", renew.into()),

@@ -68,8 +68,12 @@ const LONG_SILENCES: [(SilentClient, &str); 8] = [
 /// Pauses for one further run each. They hold up the replies to acquires for most of the usual lease.
 const LATE_GRANTS: [&str; 2] = ["7500ms", "8500ms"];
 
-/// The last run, whose holder is idle for longer than the 8 hours after which MySQL closes a connection.
-const IDLE_HOLDER: (u64, &str, &str) = (33_000, "", "hold = '9h'\nper-owner = 1\npatience = '1s'");
+/// The last run, whose holder is paused for longer than the 8 hours after which MySQL closes a connection.
+const LONG_PAUSE: (u64, &str, &str) = (
+    33_000,
+    "fault = [{ at = '1s', pause = { who = 'holder', hold = '9h' } }]\n",
+    "hold = '2s'\nper-owner = 1\npatience = '1s'",
+);
 
 /// The number of runs in which two configurations must be alike to count as the same.
 const RUNS: usize = MIXED_RUNS + LONG_SILENCES.len() + LATE_GRANTS.len() + 1;
@@ -162,7 +166,7 @@ fn scenario(lock: &str, run: usize) -> Option<Scenario> {
     let (length, faults, workload) = if run < MIXED_RUNS {
         KINDS_OF_RUNS[run % KINDS_OF_RUNS.len()]
     } else if run == RUNS - 1 {
-        IDLE_HOLDER
+        LONG_PAUSE
     } else if let Some(index) = run.checked_sub(MIXED_RUNS + LONG_SILENCES.len()) {
         let hold = LATE_GRANTS[index];
         fault = format!("fault = [{{ every = '9s', pause = {{ who = 'clients', hold = '{hold}' }} }}]\n");
