@@ -6,7 +6,7 @@
 //! | module | contents |
 //! | --- | --- |
 //! | `keys`, `schema` | the tables and keys of the format |
-//! | `parse`, `content` | from the text to a [`JobFile`] |
+//! | `parse` | from the text to a [`JobFile`] |
 //! | `gc_log`, `pause_list` | the logs of pauses that a file names |
 //! | `numbers` | the job's lease, renewal and servers as settings of each lock |
 //! | `reference`, `references` | `{ from = FILE, key = KEY }` in the place of a value |
@@ -18,7 +18,6 @@
 
 #[cfg(feature = "full")]
 mod config;
-mod content;
 mod gc_log;
 pub mod keys;
 mod loaded;
@@ -33,12 +32,11 @@ mod source;
 pub mod toml_keys;
 mod typed_value;
 
-pub use content::{JobFile, JobLock, MarginFloor};
 pub use gc_log::{GcLog, parse_gc_log};
 pub use loaded::{FILE, LoadedJob, PlacedLock, is_job, read_text, skimmed};
 pub use numbers::{apply_job, side_effects};
 pub use parse::{
-    ClockFigures, Environment, FailoverFigures, LeastTolerance, LogSource, RequiredTolerance, TimeSample,
+    ClockFigures, Environment, FailoverFigures, JobFile, JobLock, LeastTolerance, LogSource, MarginFloor, RequiredTolerance, TimeSample,
     is_job_file, parse_job,
 };
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};

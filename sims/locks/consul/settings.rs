@@ -73,11 +73,6 @@ impl ConsulSettings {
         Span((self.node_check.0 / 3).max(1))
     }
 
-    /// Shortest time from the last heartbeat of an owner to the end of its session.
-    pub fn session_lifetime(&self) -> Span {
-        self.ttl.saturating_mul(2).min(self.node_check)
-    }
-
     /// The longest time from the servers' last confirmation of the lock until the owner learns that they are
     /// unreachable.
     pub fn longest_silence(&self) -> Span {

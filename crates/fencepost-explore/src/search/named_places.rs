@@ -1,9 +1,6 @@
 //! Gives names to the points and messages of a recorded run, so that a plan can inject faults there.
 
-use fencepost_model::{
-    Event, EventKind, Fault, Instant, LogChange, PacketFault, Placement, Point, PointKind, ProcessId,
-    ProcessRole, Roster, Span, StoreEvent,
-};
+use fencepost_model::{Fault, Instant, PacketFault, Placement, Point, PointKind, ProcessId, ProcessRole, Roster, Span};
 use fencepost_scenario::MESSAGE_KINDS;
 use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;
@@ -227,29 +224,6 @@ impl<'a> NamedPlaces<'a> {
     pub fn points(&self) -> impl Iterator<Item = &NamedPlace<'a>> {
         let is_point = |place: &&NamedPlace<'_>| matches!(place.place.what, FaultPlaceKind::Point { .. });
         self.0.iter().filter(is_point).filter(|place| !place.is_repeated)
-    }
-
-    /// Keeps only the injection points that involve this client: in its process, at its messages, and in its
-    /// operations on servers.
-    #[must_use]
-    pub fn involving(mut self, client: &str) -> NamedPlaces<'a> {
-        let is_of = |owner: &str| owner.strip_prefix(client).is_some_and(|rest| rest.starts_with('.'));
-        self.0.retain(|place| {
-            place.process == client || place.client == Some(client) || place.owner.is_some_and(is_of)
-        });
-        self
-    }
-
-    /// Drops the injection points before the first leader election. Until then, clients only keep asking who
-    /// the leader is.
-    #[must_use]
-    pub fn after_first_election(mut self, run: &RunResult) -> NamedPlaces<'a> {
-        let is_elected = |event: &&Event| {
-            matches!(&event.kind, EventKind::Store(StoreEvent::Log { change: LogChange::Elected { .. }, .. }))
-        };
-        let since = run.history.iter().find(is_elected).map_or(Instant::START, |elected| elected.at);
-        self.0.retain(|place| place.place.at >= since);
-        self
     }
 
     /// One fault per message, which applies `effect` to that message. Repeated heartbeats are skipped.

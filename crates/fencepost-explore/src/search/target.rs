@@ -19,9 +19,6 @@ pub struct SearchTarget<'a> {
     /// A workload to use instead of the scenario's; `None` to use the scenario's.
     workload_plan: Option<WorkloadPlan>,
     runtime: Runtime,
-    /// Whether the final fault-free period begins as soon as all clients have finished: see
-    /// [`RunOptions::early_tail`].
-    early_tail: bool,
     system: &'a dyn SimSystem,
     workload: &'a dyn Workload<SimEnv>,
     rules: Arc<Rules>,
@@ -65,7 +62,6 @@ impl<'a> SearchTarget<'a> {
             variant,
             workload_plan: None,
             runtime,
-            early_tail: false,
             system,
             workload,
             rules,
@@ -85,11 +81,6 @@ impl<'a> SearchTarget<'a> {
     /// Shows its plans to this monitor, if there is one, instead of the catalogue's.
     pub(crate) fn watched_by(self, monitor: Option<&'a PlanMonitor>) -> SearchTarget<'a> {
         SearchTarget { monitor: monitor.or(self.monitor), ..self }
-    }
-
-    /// Makes runs end soon after their clients have finished.
-    pub fn with_early_tail(self) -> SearchTarget<'a> {
-        SearchTarget { early_tail: true, ..self }
     }
 
     pub fn with_workload(&self, edit: impl FnOnce(&mut WorkloadPlan)) -> SearchTarget<'a> {
@@ -212,15 +203,6 @@ impl<'a> SearchTarget<'a> {
         })
     }
 
-    /// Runs a plan and records its history and injection points, without the costly state digest at each
-    /// point.
-    pub fn history_with_places(&self, plan: &Arc<Plan>) -> Result<RunResult, String> {
-        let options = RunOptions { places: FaultPlaceListing::Listed, ..self.options(true) };
-        self.monitored(plan, || {
-            self.run_here(&self.topology(plan), &mut RunBuffers::default(), plan, options)
-        })
-    }
-
     /// Runs a plan without the usual setup cost: reuses the machines and processes in `topology`, and the
     /// previous run's memory in `buffers`.
     pub fn run_on(
@@ -274,8 +256,7 @@ impl<'a> SearchTarget<'a> {
 
     fn options(&self, record: bool) -> RunOptions {
         let places = if record { FaultPlaceListing::WithStates } else { FaultPlaceListing::Off };
-        let (runtime, early_tail) = (self.runtime, self.early_tail);
-        RunOptions { runtime, record, compare: true, early_tail, places, ..RunOptions::default() }
+        RunOptions { runtime: self.runtime, record, compare: true, places, ..RunOptions::default() }
     }
 
     fn run_here(

@@ -1,15 +1,17 @@
 //! Turns the text of a job file into a [`JobFile`].
 
+mod content;
 mod environment;
 mod floor;
 mod replicas;
 mod sample;
 
+pub use content::{JobFile, JobLock, MarginFloor};
 pub use environment::{ClockFigures, Environment, FailoverFigures};
 pub use floor::{LeastTolerance, RequiredTolerance};
 pub use sample::{LogSource, TimeSample};
 
-use crate::{JOB_FORMAT, JobFile, JobLock, MarginFloor, keys};
+use crate::{JOB_FORMAT, keys};
 use fencepost_model::{Quantity, Span};
 use fencepost_scenario::keys::{self as scenario_keys, TableSpec};
 use fencepost_scenario::section::{Section, in_file_order, table_of};

@@ -1,6 +1,6 @@
 //! Gives the store a replica if the file states a replication lag, and does not say otherwise.
 
-use crate::JobLock;
+use super::JobLock;
 use fencepost_model::SettingValue;
 use fencepost_scenario::Vocabulary;
 use fencepost_scenario::preset::converted;

@@ -1,6 +1,6 @@
 //! The content of a job file. Values that the file leaves out are `None`.
 
-use crate::{Environment, RequiredTolerance};
+use super::{Environment, RequiredTolerance};
 use fencepost_model::{SettingValue, Span};
 use fencepost_scenario::{Job, Variant};
 use std::collections::BTreeMap;
