@@ -36,8 +36,8 @@ pub use gc_log::{GcLog, parse_gc_log};
 pub use loaded::{FILE, LoadedJob, PlacedLock, is_job, read_text, skimmed};
 pub use numbers::{apply_job, side_effects};
 pub use parse::{
-    ClockFigures, Environment, FailoverFigures, JobFile, JobLock, LeastTolerance, LogSource, MarginFloor, RequiredTolerance, TimeSample,
-    is_job_file, parse_job,
+    ClockFigures, Environment, FailoverFigures, JobFile, JobLock, LeastTolerance, LogSource, MarginFloor,
+    RequiredTolerance, TimeSample, is_job_file, parse_job,
 };
 pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use schema::schema;

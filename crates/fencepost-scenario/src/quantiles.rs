@@ -11,7 +11,7 @@ use toml::de::DeValue;
 pub(crate) type Point = (&'static str, u32, i64);
 
 /// A probability of 1, in parts per million.
-pub const WHOLE: u32 = 1_000_000;
+pub(crate) const WHOLE: u32 = 1_000_000;
 
 pub(crate) fn has_quantiles(section: &Section<'_>) -> bool {
     QUANTILES.iter().any(|(key, _)| section.get(key.name).is_some())

@@ -67,7 +67,8 @@ fn reports_on_a_stopped_run_say_what_is_missing() {
         }
     });
     assert_eq!(lines.matches("\"missing\":4").count(), 2, "{lines}");
-    let junit = ci::junit(&rows, &[]);
+    let verdict = ci::RunVerdict::of(&rows, &[], &summary, None);
+    let junit = verdict.junit();
     assert!(junit.contains("errors=\"2\"") && junit.contains("4 of 4 runs are missing"), "{junit}");
-    assert!(ci::job_summary(&rows, &[], &summary, "").contains("8 of 8 runs are missing"));
+    assert!(verdict.job_summary("").contains("8 of 8 runs are missing"));
 }

@@ -1,6 +1,8 @@
 //! Gives names to the points and messages of a recorded run, so that a plan can inject faults there.
 
-use fencepost_model::{Fault, Instant, PacketFault, Placement, Point, PointKind, ProcessId, ProcessRole, Roster, Span};
+use fencepost_model::{
+    Fault, Instant, PacketFault, Placement, Point, PointKind, ProcessId, ProcessRole, Roster, Span,
+};
 use fencepost_scenario::MESSAGE_KINDS;
 use fencepost_sim::{FaultPlace, FaultPlaceKind, RunResult};
 use std::collections::BTreeMap;

@@ -3,8 +3,8 @@
 use crate::gc_log::{is_gc_log, line_with_bad_number};
 use crate::{GcLog, PauseListError, PauseListOptions, parse_gc_log, parse_pause_list};
 use fencepost_model::Span;
-use fencepost_scenario::keys::{LONGEST, QUANTILES};
-use fencepost_scenario::quantiles::{WHOLE, points};
+use fencepost_scenario::keys::LONGEST;
+use fencepost_scenario::quantiles::points;
 use fencepost_scenario::read;
 use fencepost_scenario::section::{Section, Value, Word};
 use fencepost_scenario::{Diagnostics, words};
@@ -15,9 +15,6 @@ pub(super) type Logs<'a> = dyn Fn(&str) -> Result<Vec<u8>, String> + 'a;
 /// Measured times.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimeSample {
-    /// The known quantiles in ascending order, by their names in the file: `p50`, …, `max`. If the times come
-    /// from a log, quantiles that need more pauses than it contains are left out.
-    pub points: Vec<(&'static str, Span)>,
     pub max: Span,
     /// The log that contained the times; `None` if the file gives quantiles.
     pub from: Option<LogSource>,
@@ -34,7 +31,7 @@ pub struct LogSource {
 impl TimeSample {
     /// A sample of which only the largest value is known.
     pub(super) fn up_to(max: Span) -> TimeSample {
-        TimeSample { points: vec![("max", max)], max, from: None }
+        TimeSample { max, from: None }
     }
 }
 
@@ -45,9 +42,7 @@ pub(super) fn sample(name: &str, section: &Section<'_>, errors: &mut Diagnostics
     section.count("count", errors);
     let all = points(name, section, &bounds, errors)?;
     let given = all.iter().filter(|(key, ..)| section.get(key).is_some());
-    let points = Vec::from_iter(given.map(|(key, _, value)| (*key, Span(value.unsigned_abs()))));
-    let max = points.iter().map(|(_, time)| *time).max()?;
-    Some(TimeSample { points, max, from: None })
+    given.map(|(.., value)| Span(value.unsigned_abs())).max().map(TimeSample::up_to)
 }
 
 /// Reads the table of pauses: quantiles, or the name of a log that contains the pauses.
@@ -85,8 +80,7 @@ pub(super) fn pauses(
         log.other_lines += list.other_lines;
         log.pauses.extend(list.pauses);
     }
-    log.pauses.sort();
-    if log.pauses.is_empty() {
+    let Some(max) = log.pauses.iter().max().copied() else {
         let message = format!("the log {} reports no stop", words::quote(&names));
         let label = match log.examples.first() {
             Some((number, line)) => format!("line {number} may report one, and could not be read: {line}"),
@@ -96,9 +90,9 @@ pub(super) fn pauses(
                     -XX:+PrintGCApplicationStoppedTime`; or list one pause on each line, such as `12ms`";
         errors.add("no-pauses", from.span(), message, label, help);
         return None;
-    }
+    };
     let from = LogSource { file: names, unreadable_lines: log.unreadable_lines };
-    Some(TimeSample { from: Some(from), ..of_log(&log) })
+    Some(TimeSample { max, from: Some(from) })
 }
 
 fn files<'a>(from: &'a Value<'a>, errors: &mut Diagnostics) -> Option<Vec<Word<'a>>> {
@@ -180,16 +174,4 @@ fn read_all(
         }
     }
     (errors.len() == before).then_some(sources)
-}
-
-/// Computes the exact quantiles of the pauses in a log; each is one of the measured pauses. A
-/// quantile is left out if there are too few pauses to distinguish it from the largest.
-fn of_log(log: &GcLog) -> TimeSample {
-    let count = log.pauses.len() as u64;
-    let max = log.pauses.last().copied().unwrap_or_default();
-    let inner = QUANTILES.iter().filter_map(|(key, rank)| {
-        let place = (count * u64::from(*rank)).div_ceil(u64::from(WHOLE));
-        (place < count).then(|| (key.name, log.pauses[(place as usize).max(1) - 1]))
-    });
-    TimeSample { points: inner.chain([("max", max)]).collect(), max, from: None }
 }

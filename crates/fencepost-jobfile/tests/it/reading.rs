@@ -25,11 +25,9 @@ fn a_file_that_says_everything() {
 
     let environment = lock.environment;
     let pause = environment.pause.expect("pauses");
-    assert_eq!(pause.points, [("p50", millis(8)), ("p99", millis(210)), ("max", millis(4_100))]);
     assert_eq!((pause.max, pause.from), (millis(4_100), None));
     let round_trip = environment.round_trip.expect("round trips");
-    assert_eq!(round_trip.points.len(), 9);
-    assert_eq!(round_trip.points[0], ("min", Span::from_micros(200)));
+    assert!(round_trip.max > Span::from_micros(200));
     assert_eq!(environment.unreachable.expect("cuts").max, Span::from_secs(12));
     let clock = environment.clock.expect("clocks");
     assert_eq!((clock.step, clock.drift_ppm), (Some(millis(200)), Some(200)));
@@ -77,7 +75,7 @@ fn each_figure_is_optional() {
 fn only_the_largest_may_be_known() {
     let lock = first_lock("lock = \"redis\"\n[environment.pause]\nmax = \"4s\"\nover = \"2weeks\"\n");
     let pause = lock.environment.pause.expect("pauses");
-    assert_eq!(pause.points, [("max", Span::from_secs(4))]);
+    assert_eq!(pause.max, Span::from_secs(4));
 }
 
 #[test]
@@ -96,7 +94,6 @@ fn every_key_has_a_line() {
 fn pauses_may_come_from_a_log() {
     let lock = first_lock("lock = \"redis\"\n[environment]\npause = { from = \"gc.log\" }\n");
     let pause = lock.environment.pause.expect("pauses");
-    assert_eq!(pause.points, [("p50", Span(5_123_000)), ("max", Span(7_500_000))]);
     assert_eq!(pause.max, Span(7_500_000));
     let from = pause.from.expect("a log");
     assert_eq!((from.file.as_str(), from.unreadable_lines), ("gc.log", 0));
@@ -119,7 +116,7 @@ fn a_lock_may_be_a_library_with_its_options() {
 fn a_log_may_have_several_parts() {
     let lock = first_lock("lock = \"redis\"\n[environment]\npause = { from = [\"gc.log.0\", \"gc.log\"] }\n");
     let pause = lock.environment.pause.expect("pauses");
-    assert_eq!(pause.points, [("p50", Span(5_123_000)), ("max", Span(7_500_000))]);
+    assert_eq!(pause.max, Span(7_500_000));
     let from = pause.from.expect("a log");
     assert_eq!((from.file.as_str(), from.unreadable_lines), ("gc.log.0, gc.log", 0));
 }
@@ -129,12 +126,12 @@ fn pauses_may_come_from_lists() {
     let file = |keys: &str| format!("lock = 'redis'\n[environment]\npause = {{ {keys} }}\n");
     let read = |keys| {
         let pause = first_lock(&file(keys)).environment.pause.expect("pauses");
-        (pause.points.len(), pause.max.as_millis())
+        pause.max.as_millis()
     };
-    assert_eq!(read("from = 'pauses.txt'"), (2, 1_500));
-    assert_eq!(read("from = ['pauses.txt', 'gc.log']"), (3, 1_500), "four pauses have a p75");
-    assert_eq!(read("from = 'pauses.csv', column = 'full', unit = 'ms'"), (2, 12_346));
-    assert_eq!(read("from = 'pauses.csv', column = 'young', unit = 's', over = '1h'"), (2, 7_000));
+    assert_eq!(read("from = 'pauses.txt'"), 1_500);
+    assert_eq!(read("from = ['pauses.txt', 'gc.log']"), 1_500);
+    assert_eq!(read("from = 'pauses.csv', column = 'full', unit = 'ms'"), 12_346);
+    assert_eq!(read("from = 'pauses.csv', column = 'young', unit = 's', over = '1h'"), 7_000);
     for (keys, cause) in [
         ("from = 'pauses.csv'", "line 1 of `pauses.csv`: it is not clear which column"),
         ("from = 'pauses.csv', column = 'full'", "line 2 of `pauses.csv`: `0` has no unit"),

@@ -7,21 +7,11 @@ use crate::formatting::{
 };
 use crate::stored::missing_runs;
 use fencepost_sweep::store::StoredRow;
-use fencepost_sweep::{NotRepeated, PropertyResult, RowStatus, Summary};
+use fencepost_sweep::{PropertyResult, RowStatus};
 
 /// Limits on findings and table rows, because GitHub accepts only 1 MiB per step.
 const MAX_FINDINGS: usize = 30;
 const MAX_ROWS: usize = 500;
-
-/// Summarises a run, or merged partial runs. `command` is the command that repeats it.
-pub fn job_summary(
-    rows: &[StoredRow],
-    not_repeated: &[NotRepeated],
-    summary: &Summary,
-    command: &str,
-) -> String {
-    RunVerdict::of(rows, not_repeated, summary, None).job_summary(command)
-}
 
 impl RunVerdict<'_> {
     /// Returns Markdown. `command` is the command that repeats the run.

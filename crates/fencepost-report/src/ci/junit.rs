@@ -8,12 +8,8 @@ use crate::formatting::counted;
 use crate::stored::missing_runs;
 use fencepost_scenario::Figure;
 use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
-use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus, Summary};
+use fencepost_sweep::{ConditionResult, PropertyResult, RowStatus};
 use quick_junit::{NonSuccessKind, Report, TestCase, TestCaseStatus, TestSuite};
-
-pub fn junit(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> String {
-    RunVerdict::of(rows, not_repeated, &Summary::default(), None).junit()
-}
 
 impl RunVerdict<'_> {
     pub fn junit(&self) -> String {

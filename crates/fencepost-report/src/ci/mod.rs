@@ -13,6 +13,5 @@ pub(crate) use finding::to_accept_mend;
 pub use finding::{CiFinding, findings};
 pub(crate) use github::annotation_at;
 pub use github::{annotations, missing_runs_annotation, refusal_annotations};
-pub use job_summary::job_summary;
-pub use junit::{junit, xml};
+pub use junit::xml;
 pub use verdict::RunVerdict;
