@@ -7,7 +7,7 @@ use crate::formatting::{
 };
 use crate::stored::missing_runs;
 use fencepost_sweep::store::StoredRow;
-use fencepost_sweep::{PropertyResult, RowStatus};
+use fencepost_sweep::{PropertyResult, RowStatus, Summary};
 
 /// Limits on findings and table rows, because GitHub accepts only 1 MiB per step.
 const MAX_FINDINGS: usize = 30;
