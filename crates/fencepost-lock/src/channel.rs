@@ -45,7 +45,7 @@ impl Notify {
             if shared.rounds > seen {
                 return Poll::Ready(());
             }
-            // With a waker for each poll, the wake-ups of a task that waits for several notifications would multiply.
+            // Register the waker once. One for each poll would multiply the wake-ups of a task with several waits.
             if !registered.as_ref().is_some_and(|waker| waker.will_wake(context.waker())) {
                 shared.wakers.push(registered.insert(context.waker().clone()).clone());
             }

@@ -123,7 +123,7 @@ impl GridTable {
                 self.locks.len() - 1
             });
             let lock = &mut self.locks[index];
-            // Such a scenario changes a setting only to single out its fault.
+            // Skip the scenarios that a job file asks for: they change a setting only to isolate their fault.
             if !FaultFamily::of_job_scenario(&row.head.scenario).is_some_and(FaultFamily::is_on_request) {
                 lock.note_differences(&row.head);
             }

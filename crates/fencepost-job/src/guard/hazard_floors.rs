@@ -22,7 +22,7 @@ pub struct HazardFloor {
     pub lock: String,
     pub place: Place,
     pub hazard: Hazard,
-    /// In nanoseconds or parts per million; `None` for `hold`. For a holder's death, it is the longest outage.
+    /// The floor in nanoseconds or parts per million; `None` for `hold`. For a holder's death, it is the longest outage.
     pub size: Option<u64>,
     /// `None` if the hazard has no target.
     pub cell: Option<HazardCell>,

@@ -51,7 +51,7 @@ pub(crate) fn guarded_scenarios(hazard: Hazard, row: &JobRow) -> Vec<JobScenario
     match hazard {
         Hazard::Pause => all.push(JobScenario::LeaderPauses),
         Hazard::Unreachable => all.push(JobScenario::Split),
-        // To lose every renewal is to lose the servers.
+        // The loss of every renewal has the same effect as a cut from the servers.
         Hazard::LostReply
             if row.lock.renewal().is_some_and(|it| it < Times::of(&row.job, &row.lock).work) =>
         {
