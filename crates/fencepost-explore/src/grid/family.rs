@@ -39,7 +39,7 @@ fencepost_model::named! {
 impl FaultFamily {
     /// The family of one of a job's scenarios, if its faults do not tell it. In other suites a drift counts as clock skew,
     /// which their JSON relies on.
-    pub(super) fn of_job_scenario(id: &str) -> Option<FaultFamily> {
+    fn of_job_scenario(id: &str) -> Option<FaultFamily> {
         match id {
             "job-drift" => Some(FaultFamily::Drift),
             "job-refused" => Some(FaultFamily::Refused),
@@ -98,14 +98,16 @@ pub fn weakest<'a>(cells: &[&'a Cell], harm: Harm) -> Option<&'a Cell> {
     harmed.min_by_key(|cell| cell.margin_of(harm).map(|(margin, _)| margin.rank()))
 }
 
+pub(super) fn is_on_request(scenario: &str) -> bool {
+    FaultFamily::of_job_scenario(scenario).is_some_and(FaultFamily::is_on_request)
+}
+
 impl Column {
     /// Whether this scenario counts for the longest outage of a lock. In a suite, every fault does. A job's scenarios keep
     /// servers down for as long as it takes to do harm, so those would only show that time.
     pub fn counts_for_outage(&self, lock: &GridLock) -> bool {
-        let is_on_request =
-            FaultFamily::of_job_scenario(&self.scenario.id).is_some_and(FaultFamily::is_on_request);
         match lock.head.job {
-            Some(_) => !self.scenario.hits_servers && !is_on_request,
+            Some(_) => !self.scenario.hits_servers && !is_on_request(&self.scenario.id),
             None => !self.faults.is_empty(),
         }
     }

@@ -1,6 +1,6 @@
 //! Arranges the rows of a stored run as tables of locks and scenarios.
 
-use super::FaultFamily;
+use super::family::is_on_request;
 use super::{Cell, Doubt, Harm, RunHarms};
 use fencepost_model::SettingValue;
 use fencepost_sweep::NotRepeated;
@@ -124,7 +124,7 @@ impl GridTable {
             });
             let lock = &mut self.locks[index];
             // Skip the scenarios that a job file asks for: they change a setting only to isolate their fault.
-            if !FaultFamily::of_job_scenario(&row.head.scenario).is_some_and(FaultFamily::is_on_request) {
+            if !is_on_request(&row.head.scenario) {
                 lock.note_differences(&row.head);
             }
             lock.cells.resize(self.columns.len() - 1, None);
