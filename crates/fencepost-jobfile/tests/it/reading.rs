@@ -27,7 +27,7 @@ fn a_file_that_says_everything() {
     let pause = environment.pause.expect("pauses");
     assert_eq!((pause.max, pause.from), (millis(4_100), None));
     let round_trip = environment.round_trip.expect("round trips");
-    assert!(round_trip.max > Span::from_micros(200));
+    assert_eq!(round_trip.max, millis(40));
     assert_eq!(environment.unreachable.expect("cuts").max, Span::from_secs(12));
     let clock = environment.clock.expect("clocks");
     assert_eq!((clock.step, clock.drift_ppm), (Some(millis(200)), Some(200)));
