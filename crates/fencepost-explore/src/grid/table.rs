@@ -2,7 +2,7 @@
 
 use super::family::is_on_request;
 use super::{Cell, Doubt, Harm, RunHarms};
-use fencepost_model::SettingValue;
+use fencepost_model::{Gate, SettingValue};
 use fencepost_sweep::NotRepeated;
 use fencepost_sweep::store::{Head, RowHead, ScenarioHead, StoredRow};
 
@@ -153,6 +153,10 @@ impl GridTable {
 }
 
 impl GridLock {
+    pub fn gate(&self) -> Gate {
+        Gate::of(&self.head.gate).unwrap_or_default()
+    }
+
     fn is(&self, other: &RowHead) -> bool {
         let key = |head: &'_ RowHead| {
             (head.variant.clone(), head.lock.clone(), head.gate.clone(), head.defects.clone())

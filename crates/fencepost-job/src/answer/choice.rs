@@ -139,7 +139,7 @@ fn objection(table: &GridTable, lock: &GridLock, row: &RowAnswer) -> Option<Obje
         (Safety::NotSafe(_), ..) => Objection::NotSafe,
         (Safety::NotKnown, ..) => Objection::NotKnown,
         (_, Some(flaw), _) => flaw,
-        _ if lock.head.gate == Gate::None.word() => Objection::UncheckedWrites,
+        _ if lock.gate() == Gate::None => Objection::UncheckedWrites,
         (.., None) => Objection::MixedFaultsNotTried,
         (.., Some(mixed)) => Objection::MixedFaults(mixed.objection.clone()?),
     })

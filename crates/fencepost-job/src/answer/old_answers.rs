@@ -3,13 +3,12 @@
 use super::JobAnswer;
 use crate::fix::Fix;
 use fencepost_explore::grid::GridTable;
-use fencepost_model::Gate;
 
 pub(super) fn convert(answer: &mut JobAnswer, format: u32, table: &GridTable) {
     // Up to format 7, a row's only fix is its gate.
     if format < 8 {
         for (row, lock) in answer.rows.iter_mut().zip(&table.locks) {
-            row.guarded_by = Gate::of(&lock.head.gate).and_then(Fix::of_gate);
+            row.guarded_by = Fix::of_gate(lock.gate());
             row.fixes.extend(row.guarded_by.filter(|_| row.cure_of.is_some()));
         }
     }

@@ -23,7 +23,7 @@ pub fn risk_behind(gate: Gate) -> Harm {
 
 /// Damage, and the harm that leads to it with this lock.
 pub fn unsafe_harms(lock: &GridLock) -> [Harm; 2] {
-    [Harm::Data, risk_behind(Gate::of(&lock.head.gate).unwrap_or_default())]
+    [Harm::Data, risk_behind(lock.gate())]
 }
 
 impl Safety {

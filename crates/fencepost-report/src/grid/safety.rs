@@ -40,8 +40,10 @@ fn of_one(table: &GridTable, lock: &GridLock) -> (&'static str, String) {
         Safety::NotSafe(harm) => {
             return ("No", format!("With {}, {} {}.", lock.name, deed(harm), extent(lock, harm)));
         }
-        Safety::Safe if is_guarded(lock) => ("Yes", format!("Under these faults, {}.", evidence(lock))),
-        Safety::Safe => ("Yes", format!("Under these faults, {}. But {UNGUARDED}.", evidence(lock))),
+        Safety::Safe if lock.gate() == Gate::None => {
+            ("Yes", format!("Under these faults, {}. But {UNGUARDED}.", evidence(lock)))
+        }
+        Safety::Safe => ("Yes", format!("Under these faults, {}.", evidence(lock))),
         Safety::NotKnown => (
             "Not known",
             format!("No data was damaged in {}, but {}.", counted(lock.runs(), "run"), gap(table, lock)),
@@ -66,7 +68,7 @@ fn of_several(table: &GridTable, locks: &[&GridLock]) -> Answer {
     if let Some(lock) = not_known.first() {
         sentences.extend(sentence(&not_known, &format!("no data was damaged, but {}", gap(table, lock))));
     }
-    let unguarded = Vec::from_iter(safe.iter().copied().filter(|lock| !is_guarded(lock)));
+    let unguarded = Vec::from_iter(safe.iter().copied().filter(|lock| lock.gate() == Gate::None));
     sentences.extend(sentence(&unguarded, UNGUARDED));
     sentences.extend(sentence(&held_twice, "the lock itself had two holders"));
     sentences.extend(other_failures(&safe));
@@ -90,10 +92,6 @@ fn of_several(table: &GridTable, locks: &[&GridLock]) -> Answer {
         harmed => format!("The data is not safe with {harmed} of {all} locks under these faults"),
     };
     Answer { headline, word: None, sentences }
-}
-
-fn is_guarded(lock: &GridLock) -> bool {
-    Gate::of(&lock.head.gate).is_some_and(|gate| gate != Gate::None)
 }
 
 fn has_done(lock: &GridLock, harm: Harm) -> bool {

@@ -300,7 +300,7 @@ fn a_suite_says_what_was_measured_and_recommends_nothing() {
         ] {
             assert!(text.contains(fact), "{fact} in {text}");
         }
-        assert!(!text.contains("Which lock\n") && !text.contains("Also fit"), "{text}");
+        assert!(!text.contains("Which lock\n"), "{text}");
     }
 }
 

@@ -7,7 +7,6 @@ use crate::grid::safety::gap;
 use crate::job_remarks::untested_workload;
 use fencepost_explore::grid::{GridLock, GridTable};
 use fencepost_job::{Choice, Fix, JobAnswer, MistakeResult, Objection, RowAnswer};
-use fencepost_model::Gate;
 use fencepost_scenario::Mistake;
 
 impl Verdict {
@@ -176,10 +175,6 @@ pub(super) fn against_safe_row(objection: &Objection) -> Option<String> {
         Objection::MixedFaults(what) => &format!("runs with mixed faults {what}"),
     };
     Some(reason.to_owned())
-}
-
-pub(super) fn gate_of(lock: &GridLock) -> Gate {
-    Gate::of(&lock.head.gate).unwrap_or_default()
 }
 
 /// The heading of a row in the table. A fix stands below its lock, and is indented below a fix that it builds on.

@@ -29,7 +29,6 @@ use crate::grid::other_harms::{OTHER_HARMS, other_harms};
 use crate::grid::settings::without_twins;
 use crate::grid::short::{AT_RISK, QUESTION, ShortCell, ShortGrid};
 use crate::grid::{settings, words};
-use choice::gate_of;
 use differences::Difference;
 use fencepost_explore::grid::{FaultFamily, GridTable};
 use fencepost_job::{JobAnswer, JobKind, Pick, column_of};
@@ -227,12 +226,11 @@ impl<'a> ShortAnswer<'a> {
         if let Some(guard) = job.judged_guard() {
             let headline = review::headline(guard, &loaded.verdict(None));
             self.verdict = Some(Verdict { headline, reason: String::new(), recommended: None });
-            let gated = self.table.locks.iter().filter(|lock| gate_of(lock) != Gate::None);
-            self.keys.extend(
-                gated.map(|lock| {
-                    format!("The file says that with {}, {}.", lock.name, gate_of(lock).meaning())
-                }),
-            );
+            let gated = self.table.locks.iter().filter(|lock| lock.gate() != Gate::None);
+            self.keys
+                .extend(gated.map(|lock| {
+                    format!("The file says that with {}, {}.", lock.name, lock.gate().meaning())
+                }));
             self.parts[0] = Part::of("When can two clients hold the lock?", limits::of_two_holders(job));
             self.parts.insert(0, Part::of(headroom::FLOORS, headroom::floors(guard)));
             return;
@@ -357,7 +355,7 @@ fn keys(grid: &ShortGrid<'_>) -> Vec<String> {
 }
 
 fn fence_key(grid: &ShortGrid<'_>) -> Option<String> {
-    let is_fenced = grid.locks.iter().any(|lock| gate_of(lock).needs_tokens());
+    let is_fenced = grid.locks.iter().any(|lock| lock.gate().needs_tokens());
     is_fenced.then(|| {
         "Fenced: reads store the lock's token, and writes check it. See `fencepost explain token`.".to_owned()
     })
@@ -366,7 +364,7 @@ fn fence_key(grid: &ShortGrid<'_>) -> Option<String> {
 /// Behind a check at the data, it does not matter whether a holder stops.
 fn stop_key(table: &GridTable, job: &JobAnswer) -> Option<String> {
     let rows = job.rows.iter().zip(&table.locks);
-    let relying = rows.filter(|(row, lock)| row.stops_when_told && gate_of(lock) == Gate::None);
+    let relying = rows.filter(|(row, lock)| row.stops_when_told && lock.gate() == Gate::None);
     let names = words::some_of(relying.map(|(row, _)| &row.name));
     (!names.is_empty()).then(|| format!("With {names}, a holder has to stop when it is told of a loss."))
 }
