@@ -84,7 +84,11 @@ pub(super) fn suspended_before_deadline(scope: &Scope<'_>, id: TenureId) -> Opti
 pub(super) fn longest_silence(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let attempt = scope.state.attempt(tenure.attempt)?;
-    let still_waiting = end_of_belief(scope, id)?.since(attempt.heard);
+    // A fault may have swallowed the last answer. The owner then knows only of its last renewal.
+    let is_in_doubt = scope.state.health().was_disturbed_at(attempt.heard);
+    let known = tenure.belief.extended.or(tenure.promised).filter(|_| is_in_doubt);
+    let heard = known.map_or(attempt.heard, |known| known.min(attempt.heard));
+    let still_waiting = end_of_belief(scope, id)?.since(heard);
     let has_stopped = still_waiting >= attempt.longest_silence
         && has_stopped_renewing(scope, tenure, attempt.heard, end_of_belief(scope, id)?);
     let cause = if has_stopped { ExcessCause::StoppedRenewal } else { ExcessCause::Owner };

@@ -68,6 +68,11 @@ impl Health {
         }
     }
 
+    /// Whether a fault was in force at this instant, or struck at it.
+    pub fn was_disturbed_at(&self, at: Instant) -> bool {
+        self.disturbed.iter().any(|(begin, end)| (*begin..=*end).contains(&at))
+    }
+
     pub fn most_servers_are_up(&self) -> bool {
         2 * self.servers_down.len() < self.servers.max(1)
     }
