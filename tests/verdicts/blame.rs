@@ -109,3 +109,42 @@ fn a_retry_without_a_pause_is_refused_with_the_reason() {
         .write("mine.toml", "title = 'x'\nlock = 'redlock'\nsettings = { retry-min = '0s' }\n[variant.a]\n");
     project.run("run mine.toml").expect(254, &["a retry without a pause", "write \"1ms\""]);
 }
+
+fn is_blamed(text: &str, property: &str) -> bool {
+    let all = standings(&parse_scenario("blame", text), "it", 0);
+    let mut of_property = all.iter().filter(|(broken, _)| *broken == property).peekable();
+    assert!(of_property.peek().is_some(), "`{property}` holds: {all:?}");
+    of_property.any(|(_, standing)| *standing == Standing::Inside)
+}
+
+/// The server answers each attempt to renew, but the holder hears none of those answers.
+#[test]
+fn a_lock_is_not_blamed_for_answers_that_were_lost() {
+    let mut text = "title = 't'\nlength = '50s'\nclients.count = 2\n\
+        workload = { hold = '20s', obeys-deadline = false, patience = '60s' }\n\
+        [variant.it.lock]\npreset = 'redisson-rlock'\nlockWatchdogTimeout = '10s'\nversion = '3.45.1'\ntimeout = '500ms'\n"
+        .to_owned();
+    text.extend(
+        (1..=4).map(|nth| {
+            format!("[[fault]]\nmessage = {{ kind = 'extend-reply', nth = {nth}, lose = true }}\n")
+        }),
+    );
+    assert!(!is_blamed(&text, property_name::EXCLUSIVE_BELIEF));
+}
+
+/// Each round trip of the holder outlasts `node-timeout`, so it cannot get the lock again after its pause.
+#[test]
+fn a_lock_is_not_blamed_for_links_that_stay_slow() {
+    let mut text = "title = 't'\nlength = '32s'\nclients.count = 2\nnetwork.latency = '1ms'\n\
+        workload = { hold = '9950ms', think = '0s', per-owner = 1, patience = '32s', last-arrives = '1200ms', obeys-deadline = false }\n\
+        [variant.it]\nlock = 'redlock'\nsettings = { ttl = '10s', renew = '3s' }\n\
+        [[fault]]\nat-point = { kind = 'send', message = 'write', who = 'c1' }\npause = { who = 'c1', hold = '3300ms' }\n"
+        .to_owned();
+    for node in ["node-1", "node-2", "node-3"] {
+        for (from, to) in [("c1", node), (node, "c1")] {
+            text +=
+                &format!("[[network.links]]\nfrom = '{from}'\nto = '{to}'\nlatency = '30ms'\nsince = '1s'\n");
+        }
+    }
+    assert!(!is_blamed(&text, property_name::PROGRESS));
+}

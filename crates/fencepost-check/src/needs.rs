@@ -4,7 +4,7 @@ use fencepost_model::property_name::{
     AVAILABLE, KEEPS_RENEWING, KEEPS_SERVING, LEASE_EXPIRES, PROGRESS, USABLE_LEASE,
 };
 use fencepost_model::{
-    Assumption, Bound, Claim, Descriptor, Plan, ProcessId, Quantity, SettingValue, Span, TcpSchedule,
+    Assumption, Bound, Claim, Descriptor, Link, Plan, ProcessId, Quantity, SettingValue, Span, TcpSchedule,
 };
 
 /// The settings after which a client gives up on one request.
@@ -58,6 +58,7 @@ impl Needs {
         let lease =
             level.map(|level| level.lease).or(setting(&"ttl").map(|(_, ttl)| ttl)).unwrap_or_default();
         let [latency, sync] = [&plan.network.latency, &plan.disk.sync].map(|it| it.quantile(u64::MAX / 2));
+        let latency = latency.max(slowest_lasting_link(plan));
         // A leader has to be found, and asks its followers before it answers.
         let has_leader = descriptor.roles.iter().any(|(role, _)| *role == "leader");
         let awaits_standby = plan.variant.settings.get("replication") == Some(&"sync".into());
@@ -156,6 +157,20 @@ impl Needs {
             }
         }
     }
+}
+
+/// The longest latency that a link to or from a server keeps until the end of the run. No retry gets past that.
+fn slowest_lasting_link(plan: &Plan) -> Span {
+    let is_server = |name: &String| {
+        let mut machines = plan.machines.iter();
+        machines.any(|it| it.name == *name && !matches!(it.role.as_str(), "client" | "resource"))
+    };
+    let links = &plan.network.links;
+    let is_replaced = |link: &Link| {
+        links.iter().any(|it| (&it.from, &it.to) == (&link.from, &link.to) && it.since > link.since)
+    };
+    let of_servers = links.iter().filter(|link| is_server(&link.from) || is_server(&link.to));
+    of_servers.filter(|link| !is_replaced(link)).map(|link| link.latency).max().unwrap_or_default()
 }
 
 /// A lock that counts votes needs its quorum. Any other needs a majority of the servers that keep its data, or one

@@ -44,7 +44,8 @@ impl UsableLease {
         let ServiceLevel { lease, renewal, recovery, .. } = loss.level;
         let left = state.now().since(loss.notified);
         let used = Span(lease.0 / 2).max(renewal.unwrap_or_default()) + state.rules().call_time;
-        let is_calm = state.health().longest_calm(state.now(), lease, recovery) == lease;
+        let (health, now) = (state.health(), state.now());
+        let is_calm = health.longest_calm(now, lease, recovery) == lease && !health.was_disturbed_at(now);
         let is_new = loss.tenure.belief.since == Some(state.now());
         if is_new && (is_calm && used < lease || loss.cause == LossCause::Deadline) {
             findings.violated(state, loss.evidence(LeaseFlaw::Expired), &[loss.id]);

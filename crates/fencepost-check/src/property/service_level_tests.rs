@@ -85,6 +85,12 @@ fn a_late_reply_excuses_a_short_lease_but_not_an_expired_one() {
 }
 
 #[test]
+fn a_fault_that_ends_a_lease_in_the_same_instant_excuses_that() {
+    let early = held(None).at("4s");
+    assert_pair(USABLE_LEASE, early.clone().promise_ends("a1"), early.world(fault("0s")).promise_ends("a1"));
+}
+
+#[test]
 fn renewal_goes_on_after_a_short_outage() {
     let outage = |lasts| held(Some("3s")).at("2s").world(fault(lasts)).at("10s");
     assert_pair(KEEPS_RENEWING, outage("2s").promise_ends("a1"), outage("5s").promise_ends("a1"));
