@@ -2,7 +2,7 @@
 
 use crate::support::{parse_scenario, run_plan};
 use fencepost_model::Span;
-use fencepost_model::property_name::NO_LOST_UPDATE;
+use fencepost_model::property_name::{EXCLUSIVE_BELIEF, NO_LOST_UPDATE};
 
 /// Whether an update was lost, and the number of steps. The lease is 60 s, and the work takes 20 s.
 fn run(lock: &str, workload: &str, fault: &str, seed: u64) -> (bool, u64) {
@@ -27,6 +27,33 @@ fn skipping_keeps_the_verdict_and_saves_most_steps() {
                 assert_eq!((lost, lost_when_skipping), (is_harmful, is_harmful), "{lock}@{seed}, {pause} s");
                 assert!(2 * fewer_steps < steps, "{lock}@{seed}: {fewer_steps} of {steps} steps");
             }
+        }
+    }
+}
+
+/// Plans of format 6 wake up before each renewal, and fall asleep slowly after it.
+#[test]
+fn a_steady_run_keeps_the_verdict_and_sleeps_between_renewals() {
+    for lock in ["redis", "redlock", "paxos", "raft"] {
+        for (pause, is_harmful) in [(15, false), (40, true)] {
+            let text = format!(
+                "title = 'Steady'\nlength = '400s'\nlock = '{lock}'\nsettings = {{ ttl = '30s', renew = '10s' }}\n\
+                 clients.count = 2\nworkload = {{ hold = '150s', patience = '400s', per-owner = 1, skip-idle = true }}\n\
+                 [[fault]]\nat = '95s'\npause = {{ who = 'holder', hold = '{pause}s' }}"
+            );
+            let plan = parse_scenario("steady", &text).plan(lock, 0);
+            let [waking, steady] = [fencepost_model::SimulationRules::of_format(6), plan.rules]
+                .map(|rules| run_plan(&fencepost_model::Plan { rules, ..plan.clone() }));
+            for run in [&waking, &steady] {
+                let has_two_holders = run.judgement.of(EXCLUSIVE_BELIEF).unwrap().is_violated();
+                assert_eq!(has_two_holders, is_harmful, "{lock}, {pause} s");
+            }
+            assert!(
+                steady.steps * 4 < waking.steps * 3,
+                "{lock}: {} of {} steps",
+                steady.steps,
+                waking.steps
+            );
         }
     }
 }

@@ -27,6 +27,8 @@ pub struct SimulationRules {
     pub skips_futile_ticks: bool,
     /// A run whose jobs have several steps outlasts its last job.
     pub outlasts_last_job: bool,
+    /// An idle period lasts from one renewal of a holder's lock to the next.
+    pub sleeps_between_renewals: bool,
 }
 
 impl SimulationRules {
@@ -41,6 +43,7 @@ impl SimulationRules {
             exact_timers: format >= 4,
             skips_futile_ticks: format >= 5,
             outlasts_last_job: format >= 6,
+            sleeps_between_renewals: format >= 7,
         }
     }
 

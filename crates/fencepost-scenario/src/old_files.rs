@@ -13,6 +13,7 @@ impl Scenario {
             ..=3 if self.repeats_one_run() => SimulationRules::of_format(2),
             4 if self.repeats_one_run() => SimulationRules::of_format(3),
             5 if self.repeats_one_run() => SimulationRules::of_format(4),
+            6..=8 if self.repeats_one_run() => SimulationRules::of_format(6),
             _ => SimulationRules::CURRENT,
         }
     }
@@ -23,6 +24,7 @@ impl Scenario {
             ..=2 => 3,
             3 => 4,
             4 => 5,
+            5 | 6 => 8,
             _ => SCENARIO_FORMAT,
         }
     }

@@ -125,6 +125,11 @@ impl Wait {
         self.status.get() == WaitStatus::Open
     }
 
+    /// Whether its end can wake this task.
+    pub fn may_wake(&self, task: u32) -> bool {
+        self.is_open() && (!self.is_direct.get() || self.task.get() == task)
+    }
+
     /// Registers the task to wake when the wait ends.
     #[inline]
     pub fn register(&self, context: &Context<'_>) {

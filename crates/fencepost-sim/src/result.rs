@@ -29,6 +29,8 @@ pub struct RunResult {
     /// Completed disk syncs.
     pub syncs: u64,
     pub steps: u64,
+    /// The events of renewals around which an idle period may have skipped polls.
+    pub steady_renewals: u64,
     pub events: u64,
     /// All events in order; empty unless [`RunOptions::record`](crate::RunOptions::record) is set.
     pub history: Vec<Event>,
@@ -64,6 +66,7 @@ impl NotStarted {
             messages: 0,
             syncs: 0,
             steps: 0,
+            steady_renewals: 0,
             events: 0,
             history: self.printed.into_iter().map(event).collect(),
             places: Vec::new(),

@@ -242,8 +242,9 @@ impl RunInputs<'_> {
         let mut log = EventLog::new(judge, options.record).comparing(options.compare).listing(options.places);
         log.needs_digest = !self.topology.is_lean;
         match self.topology.outline {
-            Some(_) => log.outlining(),
-            None => log.following_news(self.plan.workload.skips_idle),
+            Some(_) => log.outlining(self.plan.rules),
+            None if self.plan.workload.skips_idle => log.following_news(self.plan.rules),
+            None => log,
         }
     }
 
@@ -295,6 +296,7 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
     let (messages, syncs) = (state.network.delivered, state.machines.syncs_done());
     let before_tail = state.before_tail.unwrap_or((state.network.delivered_data(), syncs));
     let log = std::mem::replace(&mut state.observer.log, EventLog::new(None, false));
+    let steady_renewals = log.steady_renewals();
     let (judge, history, digest, events, behaviour) = log.into_parts();
     let (fingerprint, smallest_gap) = behaviour.unwrap_or_default().into_parts();
 
@@ -317,6 +319,7 @@ fn conclude(state: &mut WorldState, end: EndOfRun) -> RunResult {
         messages,
         syncs,
         steps: state.steps,
+        steady_renewals,
         events,
         history,
         places: state.faults.take_places(),

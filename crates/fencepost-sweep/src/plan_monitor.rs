@@ -166,6 +166,7 @@ fn fatal_result(plan: &Plan, finding: &Finding) -> RunResult {
         messages: 0,
         syncs: 0,
         steps: 0,
+        steady_renewals: 0,
         events: 0,
         history: Vec::new(),
         places: Vec::new(),

@@ -91,6 +91,17 @@ impl TimerQueue {
         }
     }
 
+    /// Like [`next`](Self::next), without the timers of other tasks.
+    pub fn next_of_task(&self, task: u32) -> Option<Mono> {
+        let wakes_task = |action: &TimerAction| match action {
+            TimerAction::Sleep(wait) => wait.may_wake(task),
+            TimerAction::TimeOut(exchange) => exchange.wait.may_wake(task),
+            TimerAction::Server(_) => true,
+        };
+        let mut in_order = self.first.iter().chain(&self.rest);
+        in_order.find(|(_, action)| wakes_task(action)).map(|(at, _)| *at)
+    }
+
     /// Removes the earliest timer if it is due at this reading.
     #[inline(always)]
     pub fn pop_due(&mut self, reading: Mono) -> Option<TimerAction> {

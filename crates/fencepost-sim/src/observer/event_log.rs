@@ -5,7 +5,9 @@ use super::behaviour::Behaviour;
 use super::event_digest::EventDigest;
 use super::news::News;
 use fencepost_check::Judge;
-use fencepost_model::{Digest, EndOfRun, Event, EventKind, Instant, OwnerId, Span, TraceEvent, WorldEvent};
+use fencepost_model::{
+    Digest, EndOfRun, Event, EventKind, Instant, OwnerId, SimulationRules, Span, TraceEvent, WorldEvent,
+};
 use std::hash::{Hash, Hasher};
 
 /// Whether a run lists the places where a fault could be injected.
@@ -80,23 +82,33 @@ impl EventLog {
         }
     }
 
-    pub fn following_news(self, follows: bool) -> EventLog {
-        EventLog { news: follows.then(News::default), ..self }
+    pub fn following_news(self, rules: SimulationRules) -> EventLog {
+        EventLog { news: Some(News::under(rules)), ..self }
     }
 
     /// See [`Topology::outlined`](crate::Topology::outlined).
-    pub fn outlining(self) -> EventLog {
-        EventLog { history: Some(Vec::new()), is_outline: true, ..self.following_news(true) }
+    pub fn outlining(self, rules: SimulationRules) -> EventLog {
+        EventLog { history: Some(Vec::new()), is_outline: true, ..self.following_news(rules) }
     }
 
     pub fn last_news(&self) -> Instant {
         self.news.as_ref().map_or(Instant::NEVER, |news| news.last)
     }
 
+    /// Whether the last news was the renewal of a holder's lock.
+    pub fn is_steady(&self) -> bool {
+        self.news.as_ref().is_some_and(|news| news.is_steady)
+    }
+
+    pub fn steady_renewals(&self) -> u64 {
+        self.news.as_ref().map_or(0, |news| news.steady_renewals)
+    }
+
     /// Counts a change as news, although no event shows it.
     pub fn note_news(&mut self, at: Instant) {
         if let Some(news) = &mut self.news {
             news.last = at;
+            news.is_steady = false;
         }
     }
 

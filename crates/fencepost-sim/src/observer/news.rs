@@ -1,8 +1,8 @@
 //! Tells the events that change a run from those that only repeat, such as a refused poll.
 
 use fencepost_model::{
-    Call, ClientEvent, EndReason, Event, EventKind, Instant, LogChange, NodeId, OwnerId, StoreEvent,
-    TenureEvent,
+    Call, ClientEvent, EndReason, Event, EventKind, Instant, LogChange, NodeId, OwnerId, SimulationRules,
+    StoreEvent, TenureEvent,
 };
 use std::mem::{Discriminant, discriminant};
 
@@ -17,15 +17,29 @@ pub(crate) struct News {
     pub last_fault: Instant,
     /// The owners that have got a lock, and have not yet called release.
     pub holders: Vec<OwnerId>,
+    /// Whether the last news was a renewal, while somebody works under the lock.
+    pub is_steady: bool,
+    /// The number of events that renewed the lock in a run that was steady already.
+    pub steady_renewals: u64,
+    can_be_steady: bool,
     /// The changes of grants since the last other news. A poll can win and give back a minority again and again.
     grant_changes: Vec<GrantChange>,
 }
 
 impl News {
+    pub fn under(rules: SimulationRules) -> News {
+        News { can_be_steady: rules.sleeps_between_renewals, ..News::default() }
+    }
+
     /// Returns whether the event is news.
     pub fn observe(&mut self, event: &Event) -> bool {
         self.follow_holders(&event.kind);
+        // A late renewal of a holder that has left only prolongs an orphan.
+        let is_steady = self.can_be_steady && is_renewal(&event.kind) && !self.holders.is_empty();
         let is_news = match &event.kind {
+            // The changes of grants are kept, or each poll that wins a minority would end the steady state.
+            _ if is_steady => true,
+            EventKind::Tenure(TenureEvent::PromiseEnded { .. }) if self.is_steady => true,
             EventKind::Tenure(change) if !matches!(change, TenureEvent::Extended { .. }) => {
                 self.is_first(change)
             }
@@ -37,6 +51,8 @@ impl News {
         };
         if is_news {
             self.last = event.at;
+            self.steady_renewals += u64::from(is_steady && self.is_steady);
+            self.is_steady = is_steady;
         }
         if let EventKind::World(_) = event.kind {
             self.last_fault = event.at;
@@ -65,6 +81,14 @@ impl News {
             _ => {}
         }
     }
+}
+
+fn is_renewal(event: &EventKind) -> bool {
+    matches!(
+        event,
+        EventKind::Tenure(TenureEvent::Extended { .. })
+            | EventKind::Client(ClientEvent::BeliefExtended { .. })
+    )
 }
 
 fn changes_role(event: &StoreEvent) -> bool {

@@ -3,16 +3,23 @@
 //! Once a run has had no news for a while, an *idle period* begins. Repeating timers wait until it ends, which is at the
 //! next news, or shortly before the next step of a holder or a fault. So a rival still asks at every moment that
 //! matters. Only plans with `skip-idle` have idle periods.
+//!
+//! A run is *steady* if its last news was a renewal. The next period then begins at once, and lasts until the next
+//! renewal. Rivals still ask after each one, because those of some locks count the lease from when they see it.
 
 use super::{ScheduledStep, WorldState};
 use crate::exchange::Wait;
 use crate::machine::TimerAction;
+use crate::owners::OwnerState;
 use fencepost_check::Rules;
 use fencepost_model::{Instant, Mono, ProcessId, Span};
 use std::rc::Rc;
 
 /// Up to this lease, the time-outs of clients are of the same order, so the phases of their retries matter.
 const LONG_LEASE: Span = Span::from_secs(80);
+
+/// The period of a steady run lasts at most so many ordinary ones, which is the wait for a dead holder.
+const STEADY_PERIODS: u64 = 8;
 
 #[derive(Default)]
 pub(crate) struct Idle {
@@ -102,7 +109,7 @@ impl WorldState {
         if spare == Span::ZERO {
             self.set_timer(process, at, TimerAction::Sleep(wait));
         } else if self.set_repeating_timer(process, at, TimerAction::Sleep(wait.clone()), pause)
-            && spare < self.idle.longest
+            && spare < self.idle.longest.max(self.idle.ends.since(self.now))
         {
             self.set_timer(process, at + spare, TimerAction::Sleep(wait));
         }
@@ -113,14 +120,18 @@ impl WorldState {
         let Some(due) = self.machines.clock_of(process).when_mono(at) else { return false };
         let last_news = self.observer.log.last_news();
         let quiet = self.now.since(last_news);
-        if quiet < settles_in + self.idle.call_time {
+        let is_steady = self.observer.log.is_steady();
+        let last_call = if is_steady { Span::ZERO } else { self.idle.call_time };
+        if quiet < settles_in + last_call {
             return false;
         }
         if self.idle.ends <= self.now || self.idle.began <= last_news {
             // Before the next step there has to be time to get the lock, and for the winner's read.
             let lead = self.idle.call_time + self.plan.network.longest_latency().saturating_mul(4);
             // A period is no longer than the quiet before it, in case something is about to happen unannounced.
-            let latest = self.now + quiet.min(self.idle.longest) + lead;
+            let longest = self.idle.longest;
+            let length = if is_steady { longest.saturating_mul(STEADY_PERIODS) } else { quiet.min(longest) };
+            let latest = self.now + length + lead;
             let ends = self.now + self.next_announced_step(latest).since(self.now).saturating_sub(lead);
             if ends <= due {
                 return false;
@@ -133,12 +144,15 @@ impl WorldState {
 
     /// The next time at which a fault, a late message, an expiry or a holder is known to act, or else `latest`.
     fn next_announced_step(&mut self, latest: Instant) -> Instant {
+        let is_steady = self.observer.log.is_steady();
         let is_announced = |(at, step): &(Instant, &ScheduledStep)| match step {
             ScheduledStep::Fire(_)
             | ScheduledStep::Heal(_)
             | ScheduledStep::Flap(_)
             | ScheduledStep::RestartNext(_)
             | ScheduledStep::Restart { .. } => true,
+            // The holder renews in spite of the late messages. One that changes anything will be news.
+            _ if is_steady => false,
             ScheduledStep::Deliver(message) => at.since(message.sent) > self.idle.call_time,
             // A datagram that is this far from its arrival was delayed by a fault.
             ScheduledStep::Datagram(_) => at.since(self.now) > self.idle.call_time,
@@ -152,8 +166,10 @@ impl WorldState {
             .map_or(latest, |(at, _)| at);
         let mut next = scheduled.min(self.observer.next_at());
         for owner in self.observer.log.holders() {
-            let process = self.clients.owners[owner.index()].process;
-            let timer = self.machines[process].timers.next();
+            let OwnerState { process, task, .. } = self.clients.owners[owner.index()];
+            let timers = &mut self.machines[process].timers;
+            // Renewals run in tasks of their own, so only the end of the work is left.
+            let timer = if is_steady { timers.next_of_task(task) } else { timers.next() };
             let due = timer.and_then(|at| self.machines.clock_of(process).when_mono(at));
             // The timers of a stopped process are overdue. They wait for the end of its fault.
             next = due.filter(|due| *due > self.now).map_or(next, |due| due.min(next));
