@@ -66,9 +66,20 @@ fn renamed(setting: &Setting, answer: &Answer) -> Option<String> {
 
 /// The way in which two seeds of the search disagree; `None` if they do not.
 pub fn with_other_seed(setting: &Setting) -> Option<String> {
-    let [one, other] =
-        [0, 1].map(|search_seed| Answer::of("drawn", &Setting { search_seed, ..setting.clone() }.text()));
+    let [one, other] = with_two_seeds(setting);
     differ(&one, &other).then(|| format!("{one:?}, but {other:?}"))
+}
+
+/// Like [`with_other_seed`], but the outages have to agree within a tenth too. Faults of the servers have no such figure.
+pub fn with_other_seed_and_outage(setting: &Setting) -> Option<String> {
+    let [one, other] = with_two_seeds(setting);
+    let outages = one.outage.zip(other.outage).filter(|_| !setting.column.hits_servers());
+    let outages_differ = outages.is_some_and(|(one, other)| one.max(other) > 1.1 * one.min(other));
+    (differ(&one, &other) || outages_differ).then(|| format!("{one:?}, but {other:?}"))
+}
+
+fn with_two_seeds(setting: &Setting) -> [Answer; 2] {
+    [0, 1].map(|search_seed| Answer::of("drawn", &Setting { search_seed, ..setting.clone() }.text()))
 }
 
 fn widened(setting: &Setting, answer: &Answer) -> Option<String> {

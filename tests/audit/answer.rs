@@ -1,6 +1,7 @@
 //! Asks the command line about a file, and names the ways in which its answer can be wrong.
 
 use crate::support::{BINARY, CommandOutput, TempProject, command_in};
+use fencepost_model::Span;
 use fencepost_sweep::Harm;
 use serde_json::Value;
 
@@ -52,6 +53,8 @@ pub struct Answer {
     /// One for each harm that was done, the worst first.
     pub margins: Vec<Margin>,
     pub unclear: Option<String>,
+    /// The longest outage in seconds; `None` if none was measured.
+    pub outage: Option<f64>,
 }
 
 /// The build of fencepost to ask.
@@ -109,6 +112,7 @@ impl Answer {
         Answer {
             worst: harms.first().copied().and_then(Harm::of),
             margins,
+            outage: cell["longest_outage"].as_str().map(|time| time.parse::<Span>().unwrap().0 as f64 / 1e9),
             unclear: (!is_clear).then(|| format!("{}: {}", cell["verdict"], cell["unclear"])),
         }
     }

@@ -11,6 +11,7 @@ mod exact_margins;
 mod job_scenarios;
 mod locks;
 mod ordinary_jobs;
+mod pairs;
 mod plain_runs;
 mod protocols;
 mod regressions;
@@ -22,7 +23,7 @@ use answer::{Answer, Flaw};
 use fencepost_sweep::{each_in_parallel, threads};
 use proptest::strategy::{Strategy, ValueTree};
 use proptest::test_runner::{Config, RngSeed, TestRunner};
-use setting::{Column, Setting, settings, wider_settings};
+use setting::{Column, Renewal, Setting, settings, wider_settings};
 use std::collections::{BTreeMap, BTreeSet};
 
 type Check = fn(&Setting, &Answer) -> Vec<(Flaw, String)>;
@@ -141,6 +142,36 @@ fn two_seeds_of_the_search_agree_for_nearly_all_settings() {
     });
     let differences = Vec::from_iter(differences.into_iter().flatten());
     assert!(differences.len() <= 3, "{} of 100 settings differ: {differences:?}", differences.len());
+}
+
+/// Asks about the first `count` settings whose holder renews during its work, and allows one in thirty to differ.
+fn assert_seeds_agree_with_renewal(seed: u64, count: usize) {
+    let is_renewed = |it: &Setting| it.renewal != Renewal::Never && it.work.1 > it.interval();
+    let all = (0..).map(|number| (number, drawn(seed, number))).filter(|(_, it)| is_renewed(it));
+    let differences =
+        each_in_parallel(&Vec::from_iter(all.take(count)), threads(None), |(number, setting)| {
+            let why = agreement::with_other_seed_and_outage(setting)?;
+            println!("# {seed}/{number}: {why}\n{}", setting.text());
+            Some(*number)
+        });
+    let differences = Vec::from_iter(differences.into_iter().flatten());
+    assert!(
+        differences.len() * 30 <= count,
+        "{} of {count} settings differ: {differences:?}",
+        differences.len()
+    );
+}
+
+#[test]
+#[ignore = "needs --long"]
+fn two_seeds_agree_on_the_margins_and_the_outage_of_renewed_locks() {
+    assert_seeds_agree_with_renewal(env_number("AUDIT_SEED").expect("AUDIT_SEED names the seed"), 30);
+}
+
+#[test]
+#[ignore = "needs the gate"]
+fn two_seeds_agree_for_a_sample_of_renewed_locks() {
+    assert_seeds_agree_with_renewal(1, 3);
 }
 
 #[test]

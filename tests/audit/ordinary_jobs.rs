@@ -3,7 +3,9 @@
 //! The only job without one has work that fills a lease which is not renewed. Its answer has to name that reason.
 
 use super::answer::program;
-use crate::support::{CommandOutput, TempProject, command_in, env_number};
+use super::locks::PRESETS;
+use crate::support::{CATALOGUE, CommandOutput, INDEX, TempProject, command_in, env_number};
+use fencepost_job::{Request, named_variants};
 use fencepost_model::Span;
 use fencepost_scenario::Job;
 use fencepost_sweep::{each_in_parallel, threads};
@@ -13,6 +15,8 @@ use proptest::sample::select;
 use serde_json::Value;
 
 const LOCKS: [&str; 4] = ["redis", "redlock", "quorum", "raft"];
+const SQL_LOCKS: [&str; 5] =
+    ["sql-lease", "sql-row", "sql-for-update", "postgres-advisory", "mysql-get-lock"];
 /// All kinds but `pool`, which needs a semaphore.
 const KINDS: [&str; 7] = ["row", "repeatable", "create", "steps", "call", "tick", "leader"];
 /// The objections that lie in the job's own numbers.
@@ -33,9 +37,22 @@ pub struct OrdinaryJob {
     latency: Option<u64>,
 }
 
+/// Jobs whose options their lock takes.
+pub fn ordinary_jobs() -> impl Strategy<Value = OrdinaryJob> {
+    any_job().prop_filter("the lock lacks one of these options", |job| {
+        let locks = named_variants(&CATALOGUE, &INDEX, &[job.lock]).unwrap();
+        Request::of_locks(&CATALOGUE, &locks, job.as_job()).is_ok()
+    })
+}
+
+fn locks() -> impl Strategy<Value = &'static str> {
+    let presets = select(&PRESETS[..]).prop_map(|(name, _)| name);
+    prop_oneof![2 => select(&LOCKS[..]), 1 => select(&SQL_LOCKS[..]), 3 => presets]
+}
+
 prop_compose! {
-    pub fn ordinary_jobs()(
-        (lock, kind) in (select(&LOCKS[..]), select(&KINDS[..])),
+    fn any_job()(
+        (lock, kind) in (locks(), select(&KINDS[..])),
         lease in select(&[2_000_u64, 3_000, 5_000, 10_000, 15_000, 30_000][..]),
         (is_renewed, renewals_per_lease) in (any::<bool>(), 2..=4_u64),
         percent_of_lease in prop_oneof![9 => 2..100_u64, 1 => Just(100)],
@@ -50,7 +67,7 @@ prop_compose! {
             lease,
             work: lease * leases_of_work * percent_of_lease / 100,
             renew: is_renewed.then_some(lease / renewals_per_lease),
-            servers: servers.filter(|_| lock != "redis"),
+            servers: servers.filter(|_| LOCKS[1..].contains(&lock)),
             latency,
         }
     }

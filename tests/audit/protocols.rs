@@ -40,7 +40,7 @@ prop_compose! {
         protocol in select(vec![Protocol::Redis, Protocol::Redlock, Protocol::Quorum, Protocol::Raft]),
         lease in select(vec![1.0, 2.0, 3.0, 5.0, 10.0, 15.0, 30.0, 60.0]),
         share in prop_oneof![0.02..0.75, 0.75..1.0],
-        renewal in proptest::option::weighted(0.3, (select(vec![2.0, 3.0, 4.0]), 0.05..3.0)),
+        renewal in proptest::option::weighted(0.5, (select(vec![2.0, 3.0, 4.0]), 0.05..3.0)),
         servers in select(vec![3, 3, 5]),
         latency in select(vec![0.002, 0.005, 0.01, 0.02, 0.02, 0.05, 0.1]),
     ) -> Design {
@@ -96,6 +96,31 @@ impl Design {
         };
         let mut drifts = (0..500_000).map(|ppm| f64::from(ppm) / 1e6);
         drifts.find(|drift| overlaps(*drift)).filter(|_| self.renew.is_none())
+    }
+
+    /// The same as `spare` for a holder that cannot renew, while its clock is slow by `drift` and all others are fast.
+    /// It stops at its deadline, or when its work is done.
+    pub fn spare_when_cut_off(&self, reserve: f64, drift: f64) -> f64 {
+        let holds = self.until_deadline(reserve, drift).min(self.grant() + self.work / (1.0 - drift));
+        self.lease_for_rival() / (1.0 + drift) + self.takeover() - holds
+    }
+
+    /// The time from the arrival of that holder's last write until its rival can have read, on a new connection.
+    pub fn spare_for_data_when_cut_off(&self, reserve: f64) -> f64 {
+        let written =
+            f64::min(self.until_deadline(reserve, 0.0) + self.latency, self.tenure() - self.latency);
+        self.lease_for_rival() + self.takeover() + 3.0 * self.fast() - written
+    }
+
+    /// The time from the start of a lease until the holder's deadline. That counts from its request.
+    fn until_deadline(&self, reserve: f64, drift: f64) -> f64 {
+        let messages_to_lease = match self.protocol {
+            Protocol::Redis | Protocol::Redlock => 1.0,
+            // The request reaches the leader, which replicates it. The quorum lock has a round before its request.
+            Protocol::Quorum | Protocol::Raft => 3.0,
+        };
+        let validity = self.lease * (1.0 - DRIFT_ALLOWANCE) - reserve;
+        validity / (1.0 - drift) - messages_to_lease * self.fast()
     }
 
     /// The downtime of a server without persistence from which the holder is done before a rival can get in. The server

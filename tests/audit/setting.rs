@@ -91,6 +91,10 @@ pub enum OtherJob {
 }
 
 impl Column {
+    pub fn hits_servers(self) -> bool {
+        matches!(self, Column::Crash | Column::Lag | Column::PauseLeader | Column::SkewServer | Column::Split)
+    }
+
     /// The kind of its fault, if that has a size and strikes at a time.
     pub fn kind(self) -> Option<&'static str> {
         match self {

@@ -6,6 +6,7 @@ mod grid;
 mod lock_names;
 mod margins;
 mod own_numbers;
+mod pairs;
 mod refutation;
 mod regressions;
 mod shrink;

@@ -162,13 +162,11 @@ impl Request {
     }
 
     fn needs(&self, scenario: JobScenario) -> bool {
-        match scenario.is_on_request() {
-            true => {
-                self.hazard_scenarios().contains(&scenario)
-                    && self.rows.iter().any(|row| scenario.can_affect(row))
-            }
+        let is_wanted = match scenario.is_on_request() {
+            true => self.hazard_scenarios().contains(&scenario),
             false => scenario.matters_to(self.rows[0].kind()),
-        }
+        };
+        is_wanted && self.rows.iter().any(|row| scenario.can_affect(row))
     }
 
     /// The scenarios as files of this folder, except those whose target no lock has.

@@ -288,6 +288,18 @@ pub const MARGINS: TableSpec = TableSpec {
         key("clock-skew", TIME, ABSENT, "the error of a clock"),
         key("pause", TIME, ABSENT, "the time for which a holder or a server stops"),
         key("other-faults", TIME, ABSENT, "a failover while replication lags"),
+        key(
+            "pause-in-a-partition",
+            TIME,
+            ABSENT,
+            "the time for which a holder stops while it is cut off from the servers",
+        ),
+        key(
+            "jump-in-a-partition",
+            TIME,
+            ABSENT,
+            "the jump of a clock while a holder is cut off from the servers",
+        ),
     ],
 };
 

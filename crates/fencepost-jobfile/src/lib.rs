@@ -43,4 +43,4 @@ pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use schema::schema;
 
 /// The newest value of the key `format` in a job file.
-pub const JOB_FORMAT: u32 = 5;
+pub const JOB_FORMAT: u32 = 6;

@@ -23,8 +23,7 @@ const ROUNDS: usize = 5;
 const PRESET_SECONDS: Aim = Aim::AtMost(120.0);
 
 /// They run in one folder, so later ones read the results of earlier ones.
-const COMMANDS: [&str; 15] = [
-    "compare",
+const COMMANDS: [&str; 14] = [
     "compare etcd-mutex",
     "compare redisson --work 20s --workload call",
     "compare redis --lease 45s --work 7s --out small",
@@ -39,6 +38,15 @@ const COMMANDS: [&str; 15] = [
     "replay large/scenarios/job-pause.toml/zookeeper@two-holders",
     "report small --out small.html",
     "report many --out many.html",
+];
+
+/// Further commands, each with the share of the release's time that it aims at.
+const AIMED_COMMANDS: [(&str, f64); 5] = [
+    ("compare", 1.0),
+    ("compare --lease 30s --renew 10s --work 90s", 0.6),
+    ("compare redlock --lease 8s --renew 2s --work 30s", 0.6),
+    ("compare redisson --servers 2 --work 60s", 0.8),
+    ("compare consul --lease 20s --work 300ms", 0.8),
 ];
 
 /// A build of fencepost, with the folder in which it runs.
@@ -97,8 +105,13 @@ pub fn misses(root: &Path) -> io::Result<Vec<String>> {
     let current = Build::new(release_program(root)?)?;
     let release = Build::new(build_release(root)?)?;
     let mut misses = Vec::new();
-    for command in COMMANDS {
+    let aimed = AIMED_COMMANDS.map(|(command, share)| (command, Some(Aim::AtMost(share))));
+    for (command, aim) in aimed.into_iter().chain(COMMANDS.map(|command| (command, None))) {
         let round = deciding_round(|| Round::measure(&current, &release, command))?;
+        if let Some(aim) = aim {
+            let share = round.seconds / round.seconds_of_release;
+            println!("  {share:.2} of the release's time {}", aim.beside(share));
+        }
         if round.is_slower() {
             misses.push(format!(
                 "`{command}` took over {MAX_RATIO} times as long as in {RELEASE}, {ROUNDS} times"

@@ -44,6 +44,9 @@ pub struct Measures {
     /// The longest time from the beginning or an extension of a belief until its next extension.
     #[serde(skip)]
     pub longest_unrenewed: fencepost_model::Span,
+    /// The longest time for which a holder relied on a lease after its grant or its last renewal.
+    #[serde(skip)]
+    pub oldest_lease: fencepost_model::Span,
 }
 
 /// An acquire that was granted. Stored as `[at, took, owner, under fault]`, because there are many.

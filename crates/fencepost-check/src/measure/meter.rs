@@ -1,6 +1,7 @@
 //! Measures a run, event by event.
 
 use super::contention::ContentionMeter;
+use super::lease_age::LeaseAge;
 use super::overlaps::Overlaps;
 use super::recoveries::RecoveryTracker;
 use super::shares::StateDurations;
@@ -22,6 +23,7 @@ pub struct Meter {
     measures: Measures,
     /// The tenure whose belief has last begun or was last extended, and the time of that.
     last_renewal: Option<(TenureId, Instant)>,
+    lease_age: LeaseAge,
     /// For each lock, the start of the current hand-over: when the holder called release while another owner
     /// was waiting.
     released: Vec<Option<Instant>>,
@@ -46,6 +48,7 @@ impl Meter {
             has_leader: false,
             measures: Measures { owners: owners as u32, ..Measures::default() },
             last_renewal: None,
+            lease_age: LeaseAge::default(),
             released: vec![None; locks],
             repeating_since: vec![None; roster.owners.len()],
             durations: StateDurations::new(locks),
@@ -87,6 +90,9 @@ impl Meter {
     pub fn observe(&mut self, event: &Event, state: &LockState) {
         self.measures.overruns.note(event, state);
         self.note_renewal(event);
+        if let Some(age) = self.lease_age.note(event, state) {
+            self.measures.oldest_lease = self.measures.oldest_lease.max(age);
+        }
         if state.calm_tail_start().is_some() {
             return;
         }

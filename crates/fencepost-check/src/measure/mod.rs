@@ -7,6 +7,7 @@
 mod contention;
 mod fairness;
 mod histogram;
+mod lease_age;
 mod measures;
 mod meter;
 mod monitored;

@@ -1,7 +1,7 @@
 //! Groups the scenarios of a grid by their faults, as the short table does.
 
 use super::{Cell, Column, Doubt, GridLock, GridTable, Harm};
-use crate::tolerance::LOST_REPLY_SCENARIO;
+use crate::tolerance::{LOST_REPLY_SCENARIO, measured_beside_partition};
 use fencepost_model::{FaultImpact, FaultKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -33,6 +33,12 @@ fencepost_model::named! {
         LostReply = "lost reply",
         /// the servers cannot be reached by a holder that has to keep its lock
         KeptLock = "kept lock",
+        /// a holder is cut off from the servers, and pauses
+        PauseInPartition = "pause in a partition",
+        /// a holder is cut off from the servers, and a clock jumps
+        JumpInPartition = "jump in a partition",
+        /// a holder is cut off from the servers, and the clocks drift
+        DriftInPartition = "drift in a partition",
     }
 }
 
@@ -45,8 +51,27 @@ impl FaultFamily {
             "job-refused" => Some(FaultFamily::Refused),
             LOST_REPLY_SCENARIO => Some(FaultFamily::LostReply),
             "job-keeps-lock-cut" | "job-keeps-lock-refused" => Some(FaultFamily::KeptLock),
+            _ => measured_beside_partition(id).map(|kind| match kind {
+                FaultKind::Jump => FaultFamily::JumpInPartition,
+                FaultKind::Drift => FaultFamily::DriftInPartition,
+                _ => FaultFamily::PauseInPartition,
+            }),
+        }
+    }
+
+    /// The family that has the second fault of a pair without the partition; `None` if this is no pair.
+    pub const fn alone(self) -> Option<FaultFamily> {
+        match self {
+            FaultFamily::PauseInPartition => Some(FaultFamily::Pause),
+            FaultFamily::JumpInPartition => Some(FaultFamily::Skew),
+            FaultFamily::DriftInPartition => Some(FaultFamily::Drift),
             _ => None,
         }
+    }
+
+    /// Whether it measures a fault beside a partition.
+    pub const fn is_pair(self) -> bool {
+        self.alone().is_some()
     }
 
     /// Whether a job has these scenarios only if its file asks about them.
@@ -56,7 +81,7 @@ impl FaultFamily {
 
     /// Whether `[floor.data]` and `[floor.two-holders]` have a key for it.
     pub fn has_key(self) -> bool {
-        self != FaultFamily::Drift && !self.is_on_request()
+        !matches!(self, FaultFamily::Drift | FaultFamily::DriftInPartition) && !self.is_on_request()
     }
 
     /// Its name in a job file.
@@ -103,11 +128,16 @@ pub(super) fn is_on_request(scenario: &str) -> bool {
 }
 
 impl Column {
+    /// Whether it measures a fault beside a partition.
+    pub fn is_pair(&self) -> bool {
+        measured_beside_partition(&self.scenario.id).is_some()
+    }
+
     /// Whether this scenario counts for the longest outage of a lock. In a suite, every fault does. A job's scenarios keep
     /// servers down for as long as it takes to do harm, so those would only show that time.
     pub fn counts_for_outage(&self, lock: &GridLock) -> bool {
         match lock.head.job {
-            Some(_) => !self.scenario.hits_servers && !is_on_request(&self.scenario.id),
+            Some(_) => !self.scenario.hits_servers && !is_on_request(&self.scenario.id) && !self.is_pair(),
             None => !self.faults.is_empty(),
         }
     }

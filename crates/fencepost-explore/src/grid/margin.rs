@@ -1,7 +1,7 @@
 //! Converts the search's answer for a cell to its stored form.
 
 use crate::search::{FoundViolation, SearchTarget};
-use crate::tolerance::{Limit, noise, size_of};
+use crate::tolerance::{Limit, measured_beside_partition, noise, size_of};
 use fencepost_model::{Plan, SettingValue, Standing, Verdict};
 use fencepost_sweep::store::{OtherFault, StoredMargin};
 use std::sync::Arc;
@@ -16,9 +16,12 @@ pub(super) fn stored_margin(
     let mut margin = StoredMargin::default();
     // The search shortens a run when it takes a fault away. `found` has kept its length, so it may need fewer faults.
     let needed = || found.plan.faults.iter().map(|fault| fault.what.kind());
-    let kind = needed().find(|kind| Some(*kind) == limit.kind).or(needed().next());
+    // If a partition does the harm alone, then no size of the fault that is measured beside it is safe.
+    let measured = measured_beside_partition(&target.scenario.id).filter(|_| needed().next().is_some());
+    let kind = measured.or(needed().find(|kind| Some(*kind) == limit.kind)).or(needed().next());
     margin.fault = kind.map(|kind| kind.word().to_owned());
     margin.times = needed().filter(|other| Some(*other) == kind).count() as u64;
+    margin.times = margin.times.max(measured.is_some().into());
     if kind == limit.kind {
         margin.safe = limit.safe.filter(|safe| *safe > noise || Some(*safe) > limit.breaks);
         margin.breaks = limit.breaks;

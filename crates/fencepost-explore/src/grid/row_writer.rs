@@ -45,7 +45,7 @@ impl RowWriter<'_> {
         stored.runs = search.findings.runs;
         stored.unclear = search.doubt.clone();
         stored.found = found.iter().map(in_words).collect();
-        stored.longest_outage = search.longest_outage.as_ref().map(|(length, _)| *length);
+        stored.longest_outage = search.longest_outage.as_ref().map(|run| run.length);
         stored.margins = limits.iter().filter_map(HarmLimit::stored).collect();
         stored.margin = smallest(limits).and_then(HarmLimit::stored);
         stored.two_holders = two_holders.and_then(HarmLimit::stored);

@@ -4,9 +4,9 @@ use super::kin::{SearchedRow, groups, search_together};
 use super::row_writer::{RowWriter, smallest};
 use super::{Harm, Story};
 use crate::search::SearchTarget;
-use crate::tolerance::{SEEDS, Search};
+use crate::tolerance::{OutageRun, SEEDS, Search};
 use fencepost_model::partition::row_digest;
-use fencepost_model::{FaultImpact, FaultKind, Plan, Span};
+use fencepost_model::{FaultImpact, FaultKind, Plan};
 use fencepost_scenario::{Scenario, Variant};
 use fencepost_sim::Runtime;
 use fencepost_sweep::selection::variant_index;
@@ -138,8 +138,7 @@ pub struct WorstRuns {
     pub damage: Option<Arc<Plan>>,
     /// The run just beyond the margin of two holders; `None` unless that margin was asked for.
     pub two_holders: Option<Arc<Plan>>,
-    /// The longest outage, and its run.
-    pub outage: Option<(Span, Arc<Plan>)>,
+    pub outage: Option<OutageRun>,
 }
 
 /// The variants of one scenario that are searched together.

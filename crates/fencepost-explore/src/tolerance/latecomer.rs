@@ -12,8 +12,10 @@ const JUST: Span = Span::from_micros(1);
 
 #[derive(Clone, Copy, Hash)]
 pub(super) struct Latecomer {
-    /// The earliest arrival at which its first request finds the holder's lease on a server, in the recorded run.
-    finds_lease: Span,
+    /// The time at which a server grants the holder's lease in the recorded run.
+    lease_begins: Span,
+    /// The time from its arrival until its first request reaches a server.
+    reaches_server: Span,
     /// The time of the holder's last write in the recorded run.
     last_write: Span,
     /// The time from its arrival until it has got the free lock.
@@ -25,15 +27,7 @@ pub(super) struct Latecomer {
 impl Latecomer {
     /// In `run`, the last client has arrived after the holder's turn, and `rival` is its own.
     pub fn of(run: &RunResult, holder: Turn, rival: Turn, arrived: Span) -> Latecomer {
-        let accesses = |turn: Turn| {
-            let accepted = run.history.iter().filter_map(|event| Some((event.at, event.accepted()?)));
-            accepted
-                .filter(move |(_, (_, tenure, ..))| *tenure == turn.tenure)
-                .map(|(at, (.., access))| (at, access))
-        };
-        let last_write = accesses(holder).rfind(|(_, access)| !matches!(access, Access::Read { .. }));
-        let last_write = last_write.map_or(holder.released, |(at, _)| at);
-        let has_read = accesses(rival).next().map_or(rival.granted, |(at, _)| at);
+        let has_read = accesses(run, rival).next().map_or(rival.granted, |(at, _)| at);
         let needs = |until: Instant| until.since(Instant::START + arrived) + JUST;
         let is_request = |place: &&FaultPlace| match &place.what {
             FaultPlaceKind::Point { kind: PointKind::Deliver, process, owner, .. } => {
@@ -45,11 +39,17 @@ impl Latecomer {
         let reaches_server =
             run.places.iter().find(is_request).map_or(Span::ZERO, |it| it.at.since(Instant::START + arrived));
         Latecomer {
-            finds_lease: holder.first_vote(run).saturating_sub(reaches_server) + JUST,
-            last_write: last_write.since(Instant::START),
+            lease_begins: holder.first_vote(run),
+            reaches_server,
+            last_write: last_write(run, holder),
             gets_lock: needs(rival.granted),
             reads: needs(has_read),
         }
+    }
+
+    /// The same rival, aimed at the last lease of the holder in a struck run.
+    pub fn aimed_at(self, run: &RunResult, holder: Turn) -> Latecomer {
+        Latecomer { lease_begins: holder.last_vote(run), last_write: last_write(run, holder), ..self }
     }
 
     /// It comes just in time to read before the holder writes, if no fault delays that write further than to its own end.
@@ -68,10 +68,23 @@ impl Latecomer {
             Some((harm, in_time(overrun?.at.since(Instant::START + needs), plan, began)))
         };
         let just_in_time = all.into_iter().filter_map(arrival);
-        let at_grant =
-            just_in_time.clone().map(|(harm, _)| (harm, on_own_clock(self.finds_lease, plan, began)));
+        let finds_lease = self.lease_begins.saturating_sub(self.reaches_server) + JUST;
+        let at_grant = just_in_time.clone().map(|(harm, _)| (harm, on_own_clock(finds_lease, plan, began)));
         just_in_time.chain(at_grant).collect()
     }
+}
+
+/// The operations of a turn that the resource has accepted, with their times.
+fn accesses(run: &RunResult, turn: Turn) -> impl DoubleEndedIterator<Item = (Instant, Access)> {
+    let accepted = run.history.iter().filter_map(|event| Some((event.at, event.accepted()?)));
+    let own = accepted.filter(move |(_, (_, tenure, ..))| *tenure == turn.tenure);
+    own.map(|(at, (.., access))| (at, access))
+}
+
+/// The time of a holder's last write, or else of its release.
+fn last_write(run: &RunResult, holder: Turn) -> Span {
+    let write = accesses(run, holder).rfind(|(_, access)| !matches!(access, Access::Read { .. }));
+    write.map_or(holder.released, |(at, _)| at).since(Instant::START)
 }
 
 /// A latecomer stays clear of a fault of the servers.

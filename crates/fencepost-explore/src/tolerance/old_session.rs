@@ -1,4 +1,5 @@
 //! A holder whose session is older than its tenure. However short its work is, it can then end just before a renewal.
+//! Long work can begin there, so that one fault holds up both the news of the grant and that renewal.
 
 use super::ends::exchange;
 use super::recipe::{Recipe, Rivals, Work};
@@ -15,34 +16,52 @@ use fencepost_sim::{FaultPlaceKind, RunResult};
 const HALVINGS: u32 = 10;
 /// The calls from opening a session to the end of the work, with the previous holder's release, and some to spare.
 const CALLS_OF_A_TURN: u64 = 6;
+/// The calls from the end of the previous holder's work to the grant.
+const CALLS_OF_A_HAND_OVER: u64 = 2;
+/// Work is long if it takes at least the interval of the renewals, divided by this.
+const LONG_WORK: u64 = 2;
 
-/// For each way in which a session gets old, the tenure that ends just before that session is renewed.
+/// The tenures that end, or begin, just before their session is renewed.
 pub(super) fn before_renewal(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
     if !runner.target.variant.features().keep_alive || runner.stage.written.workload.is_scheduled() {
         return Ok(Vec::new());
     }
-    let tenures = [after_absence(runner)?, after_wait(runner)?];
-    Ok(tenures.into_iter().flatten().collect())
+    let mut tenures = Vec::from_iter(after_absence(runner)?);
+    tenures.extend(after_wait(runner)?);
+    Ok(tenures)
 }
 
 fn short_work(rivals: Rivals) -> Recipe {
     Recipe { speed: Speed::Fastest, work: Work::Shortest, rivals }
 }
 
-/// The tenure of a client that has opened its session, and has then waited for nearly one renewal interval.
-fn after_wait(runner: &mut Runner<'_>) -> Result<Option<Tenure>, String> {
+/// The tenures of a client that has opened its session, and has then waited until just before a renewal.
+fn after_wait(runner: &mut Runner<'_>) -> Result<Vec<Tenure>, String> {
     let interval = runner.target.variant.configured_renewal();
     // A fault that waits for an event would strike the long work that only stands for a queue.
     let Some(interval) = interval.filter(|_| !runner.faults.has_fixed() && !runner.is_over()) else {
-        return Ok(None);
+        return Ok(Vec::new());
     };
     // All clients open their sessions just before the first grant.
     let prompt = record(runner, 0, short_work(Rivals::Racing(2)))?;
+    let Some(opened) = prompt.first_grant else { return Ok(Vec::new()) };
     let plan = &prompt.world.plan;
+    let mut all = Vec::new();
+
     let turn = plan.workload.hold.max() + exchange(plan).saturating_mul(CALLS_OF_A_TURN);
-    let Some(opened) = prompt.first_grant.filter(|_| turn < interval) else { return Ok(None) };
-    let until = opened + interval.saturating_sub(turn);
-    record(runner, 0, short_work(Rivals::Waiting(until))).map(Some)
+    if turn < interval {
+        let until = opened + interval.saturating_sub(turn);
+        all.push(record(runner, 0, short_work(Rivals::Waiting(until)))?);
+    }
+
+    let longest_work = runner.stage.written.workload.hold.max();
+    if longest_work.saturating_mul(LONG_WORK) >= interval {
+        let hand_over = exchange(plan).saturating_mul(CALLS_OF_A_HAND_OVER);
+        let renewal = Span((longest_work + hand_over).0.next_multiple_of(interval.0));
+        let rivals = Rivals::Waiting(opened + renewal.saturating_sub(hand_over));
+        all.push(record(runner, 0, Recipe { speed: Speed::Fastest, work: Work::Longest, rivals })?);
+    }
+    Ok(all)
 }
 
 /// The tenure of a client that comes back as late as it can without renewing its session.

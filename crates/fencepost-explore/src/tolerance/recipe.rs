@@ -23,7 +23,8 @@ pub(super) enum Rivals {
     AtGrant,
     /// Two clients have two tenures each, and stay away for this long in between.
     Returning(Span),
-    /// All ask at once, and the first holder works until this time. It stands for a queue ahead of the second.
+    /// The first holder works until this time, and stands for a queue ahead of the second. The last client asks at the
+    /// worst moment.
     Waiting(Span),
     /// The scenario's clients ask again and again, so an earlier holder comes back as a rival, with its connections open.
     Crowd,

@@ -53,10 +53,14 @@ pub(super) fn record_with_run(
     }
     let turns = Turn::all_in(&run);
     let index = struck_turn(runner, &world, &run, &turns, rivals);
-    let arrived = world.plan.workload.last_arrives.filter(|_| matches!(rivals, Rivals::Latecomer(_)));
+    let arrived = world
+        .plan
+        .workload
+        .last_arrives
+        .filter(|_| matches!(rivals, Rivals::Latecomer(_) | Rivals::Waiting(_)));
     let late_turn = turns.get(rivals.tenures() as usize).zip(arrived);
     if let Some((late_turn, arrived)) = late_turn {
-        let latecomer = Latecomer::of(&run, turns[0], *late_turn, arrived);
+        let latecomer = Latecomer::of(&run, turns[index], *late_turn, arrived);
         world = Arc::new(world.with_latecomer(latecomer));
     }
     let mut tenure = Tenure::of(&runner.faults, runner.target.lease(), &world, &run, &turns[index]);
@@ -136,11 +140,12 @@ fn draw_world(
         _ => stage.cast_duel(&mut plan, rivals.tenures()),
     };
     let tenures = rivals.tenures();
-    if let (Rivals::Latecomer(_) | Rivals::AtGrant, Cast::Duel { .. }) = (rivals, cast)
+    if let (Rivals::Latecomer(_) | Rivals::AtGrant | Rivals::Waiting(_), Cast::Duel { .. }) = (rivals, cast)
         && plan.clients.len() > tenures as usize
     {
         let tenure = stage.start.min(FIRST_GRANT) + plan.workload.hold.max();
-        plan.workload.last_arrives = Some(tenure.saturating_mul(tenures.into()));
+        let queue = plan.workload.first_work_ends.unwrap_or_default();
+        plan.workload.last_arrives = Some(queue + tenure.saturating_mul(tenures.into()));
     }
     stage.set_speed(&mut plan, speed);
     let mut world = runner.world(plan, cast);

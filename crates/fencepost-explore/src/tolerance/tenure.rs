@@ -111,15 +111,23 @@ impl Tenure {
         self.fixed.iter().map(|fault| fault.sized(fault.range(sizes).1)).collect()
     }
 
+    fn holders_steps(&self) -> impl Iterator<Item = &Start> + Clone {
+        self.starts
+            .iter()
+            .filter(|start| (start.step.phase, start.step.actor) == (Phase::Holding, Actor::Holder))
+    }
+
+    /// The time at which the holder has read, or else has got the lock; `None` if it never has.
+    pub fn work_begins(&self) -> Option<Instant> {
+        let has_read = Action::Point(PointKind::Deliver, Some("read-reply".to_owned()));
+        let read = self.holders_steps().find(|it| it.step.action == has_read);
+        read.or(self.holders_steps().next()).map(|start| start.at)
+    }
+
     /// The lengths of work that end just before the holder's timers, as far as the scenario's work can end there.
     pub fn timers(&self, written: &Plan) -> Vec<Span> {
-        let is_holding =
-            |start: &&Start| (start.step.phase, start.step.actor) == (Phase::Holding, Actor::Holder);
-        let steps = Vec::from_iter(self.starts.iter().filter(is_holding));
-        let has_read = Action::Point(PointKind::Deliver, Some("read-reply".to_owned()));
-        let Some(begins) = steps.iter().find(|it| it.step.action == has_read).or(steps.first()) else {
-            return Vec::new();
-        };
+        let Some(begins) = self.work_begins() else { return Vec::new() };
+        let steps = Vec::from_iter(self.holders_steps());
         let round_trip = self.world.plan.network.longest_latency().saturating_mul(2);
         let is_timer = |pair: &&[&Start]| {
             pair[1].step.action == Action::Deadline
@@ -127,8 +135,8 @@ impl Tenure {
         };
         let times = steps.windows(2).filter(is_timer).map(|pair| match pair[1].step.action {
             // The timers of a real client are not seen, only the answers to what it sends then.
-            Action::Point(PointKind::Deliver, _) => pair[1].at.since(begins.at).saturating_sub(round_trip),
-            _ => pair[1].at.since(begins.at),
+            Action::Point(PointKind::Deliver, _) => pair[1].at.since(begins).saturating_sub(round_trip),
+            _ => pair[1].at.since(begins),
         });
         // The calls at earlier timers may not count as work.
         let times = times

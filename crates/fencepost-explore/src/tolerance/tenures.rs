@@ -70,10 +70,15 @@ impl Tenures {
         Ok(Tenures { all, chosen })
     }
 
+    /// The tenure among these that a candidate strikes.
+    pub fn recorded(&self, candidate: &Candidate) -> Option<&Tenure> {
+        self.all.iter().find(|tenure| Arc::ptr_eq(&tenure.world, &candidate.world))
+    }
+
     /// The tenure that a candidate strikes, among these and the further ones. `None` if its world was not recorded.
     pub fn of<'t>(&'t self, runner: &'t Runner<'_>, candidate: &Candidate) -> Option<&'t Tenure> {
-        let further = runner.further_by_world.get(&Arc::as_ptr(&candidate.world)).map(Rc::as_ref);
-        self.all.iter().chain(further).find(|tenure| Arc::ptr_eq(&tenure.world, &candidate.world))
+        let further = || runner.further_by_world.get(&Arc::as_ptr(&candidate.world)).map(Rc::as_ref);
+        self.recorded(candidate).or_else(further)
     }
 }
 

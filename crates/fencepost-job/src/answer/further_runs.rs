@@ -20,6 +20,7 @@ enum Task {
     Mix,
     Operate,
     Widen(FaultFamily),
+    CurePair,
     ShortenOutage,
     MakeSafe(FaultFamily),
 }
@@ -61,6 +62,11 @@ impl JobAnswer {
                 Task::MakeSafe(family) => {
                     let setting = widener.safe_setting(family);
                     lock()[index].safe_settings.extend(setting);
+                }
+                Task::CurePair => {
+                    let answer = lock()[index].clone();
+                    let cure = widener.pair_cure(&answer.weak_pairs()[0], answer.harm_of_pairs());
+                    lock()[index].pair_cure = cure;
                 }
                 Task::ShortenOutage => {
                     let shorter = widener.shorter_outage();
@@ -112,6 +118,7 @@ fn tasks(answer: &RowAnswer, kind: JobKind, wanted: Wanted) -> Vec<Task> {
             .iter()
             .filter(|it| needs_fault(&it.tolerated) && families.contains(&it.faults));
         tasks.extend(red.map(|it| Task::MakeSafe(it.faults)));
+        tasks.extend((!answer.weak_pairs().is_empty()).then_some(Task::CurePair));
     }
     if wanted < Wanted::Everything {
         return tasks;
@@ -119,7 +126,7 @@ fn tasks(answer: &RowAnswer, kind: JobKind, wanted: Wanted) -> Vec<Task> {
     // Without a check at the data, numbers that defeat each other would do harm in every run.
     tasks.extend((answer.contradictions.is_empty() || answer.limits.is_safe()).then_some(Task::Operate));
     if answer.cure_of.is_none() && answer.contradictions.is_empty() {
-        let columns = answer.limits.of_data().filter(|it| it.faults.has_key());
+        let columns = answer.limits.of_data().filter(|it| it.faults.has_key() && !it.faults.is_pair());
         tasks.extend(columns.filter(|it| needs_fault(&it.tolerated)).map(|it| Task::Widen(it.faults)));
         tasks.extend((kind != JobKind::Tick).then_some(Task::ShortenOutage));
     }

@@ -4,6 +4,7 @@ pub(crate) mod choice;
 pub(crate) mod further_runs;
 pub(crate) mod headroom;
 mod old_answers;
+mod pairs;
 pub(crate) mod picks;
 
 use crate::bugs::BugSearch;
@@ -137,6 +138,9 @@ pub struct RowAnswer {
     #[serde(default)]
     pub headroom_doubts: Vec<String>,
     pub widenings: Vec<Widening>,
+    /// The change that widens the first of its weak pairs; `None` if it has none, or none was looked for.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pair_cure: Option<Widening>,
     pub shorter_outage: Option<ShorterOutage>,
     /// Empty if they were not run.
     #[serde(default)]
@@ -182,6 +186,7 @@ impl JobAnswer {
             headroom: Vec::new(),
             headroom_doubts: Vec::new(),
             widenings: Vec::new(),
+            pair_cure: None,
             shorter_outage: None,
             operations: Vec::new(),
         };

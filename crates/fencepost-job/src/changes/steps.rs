@@ -1,10 +1,11 @@
 //! Lists the changes of one setting that a user could make, the most promising first.
 
 use super::cures::program_keys;
-use super::{SuggestedChange, changed_lock, switches, time_options};
+use super::{SuggestedChange, changed_lock, options, switches, time_options};
 use crate::rows::JobRow;
 use crate::scenarios::times::{whole_seconds, work_under};
-use fencepost_model::{Span, WorkloadPlan};
+use crate::settings::span_of;
+use fencepost_model::{SettingValue, Span, WorkloadPlan};
 use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
 use fencepost_sweep::store::SettingChange;
 use std::collections::BTreeMap;
@@ -17,6 +18,12 @@ const RENEWED_LEASE: Span = Span::from_secs(60);
 const LONG_TIME: Span = Span::from_secs(600);
 /// The lease is raised by these halves of what a margin lacks. A renewed lease adds only a part of itself to a margin.
 const RAISES: [u64; 3] = [2, 3, 6];
+
+const RESERVE: &str = "reserve";
+/// A reserve takes this share of the time between a renewal and the end of its lease. The rest is left for retries.
+const RESERVES_PER_SPARE: u64 = 4;
+const DRIFT_ALLOWANCE: &str = "drift-allowance";
+const DRIFT_FACTOR: u64 = 10;
 
 pub(crate) struct Steps<'a> {
     /// Its work is stated, so that it does not follow a changed lease.
@@ -55,6 +62,33 @@ impl<'a> Steps<'a> {
             _ => vec![Span(time.0 / 2)],
         });
         self.distinct(self.with_renewal().into_iter().chain(lease).chain(times).collect())
+    }
+
+    /// The changes that may make a holder stop earlier if it cannot renew. They keep the lease and its renewals.
+    pub fn for_reserve(&self) -> Vec<JobRow> {
+        let lock = &self.row.lock;
+        let Some(lease) = lock.lease() else { return Vec::new() };
+        let spare = lease.saturating_sub(lock.configured_renewal().unwrap_or_default());
+        let today = span_of(lock, RESERVE).unwrap_or_default();
+        let reserve = rounded_down(Span(spare.0 / RESERVES_PER_SPARE).max(today + today));
+        let own = self.with(&SuggestedChange::of(RESERVE, reserve));
+        let times = self.with_times(lease, |time| match time {
+            Span::ZERO => vec![lease.saturating_sub(reserve)],
+            _ => vec![Span(time.0 / 2), time + time],
+        });
+        let mut all = Vec::from_iter(own.into_iter().chain(self.with_drift_allowance()).chain(times));
+        all.retain(|row| (row.lock.lease(), row.lock.renewal()) == (lock.lease(), lock.renewal()));
+        self.distinct(all)
+    }
+
+    /// The change of a number with which a library allows for more drift, and so ends its lease earlier.
+    fn with_drift_allowance(&self) -> Option<JobRow> {
+        let raised = options(&self.row.lock).into_iter().filter_map(|(spec, now)| match now {
+            SettingValue::Number(now) => self.with(&SuggestedChange::of(spec.name, now * DRIFT_FACTOR)),
+            _ => None,
+        });
+        let before = self.row.lock.settings.get(DRIFT_ALLOWANCE);
+        raised.into_iter().find(|row| row.lock.settings.get(DRIFT_ALLOWANCE) != before)
     }
 
     /// A short lease that is renewed; `None` unless the lock has a much longer one, which is not.
@@ -130,6 +164,14 @@ impl<'a> Steps<'a> {
             }
         }
         all
+    }
+}
+
+/// Rounds down to whole seconds or, below one, to milliseconds.
+fn rounded_down(time: Span) -> Span {
+    match time.as_millis() {
+        millis @ ..1_000 => Span::from_millis(millis),
+        millis => Span::from_secs(millis / 1_000),
     }
 }
 

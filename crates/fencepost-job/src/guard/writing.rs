@@ -17,6 +17,9 @@ const FORMAT_OF_FLOORS: i64 = 2;
 /// The oldest format whose `workload` is run.
 const FORMAT_OF_KINDS: i64 = 4;
 
+/// The oldest format that has floors beside a partition.
+const FORMAT_OF_PAIRS: i64 = 6;
+
 const HEAD: &str = "\
 # `fencepost compare lock.toml` fails if a margin falls below its floor. A floor of \"0s\" accepts that harm.
 # A value can come from your application: lease = { from = \"application.yml\", key = \"lock.lease\" }
@@ -68,9 +71,7 @@ fn lines(lock: &Variant, vocabulary: &Vocabulary) -> String {
 /// `text` with the floors of these limits. `job` was read from it.
 pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: Accept) -> Option<String> {
     let mut document: DocumentMut = text.parse().ok()?;
-    if document.get("format").and_then(|it| it.as_integer()) < Some(FORMAT_OF_FLOORS) {
-        toml_keys::set(&mut document, &["format".to_owned()], Some(FORMAT_OF_FLOORS.into()))?;
-    }
+    raise_format(&mut document, FORMAT_OF_FLOORS)?;
     let rows = Vec::from_iter(job.placed_locks().into_iter().zip(limits));
     for (placed, _) in rows.iter().filter(|(placed, _)| placed.overridden.is_none()) {
         // The rows of one lock share its floors, so the weakest sets them.
@@ -111,8 +112,18 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
                 Vec::from_iter(lock.table.iter().cloned().chain(column.key().split('.').map(str::to_owned)));
             if is_wanted && !job.origins.contains_key(&path) {
                 toml_keys::set(&mut document, &path, Some(floor.to_string().into()))?;
+                if column.faults.is_pair() {
+                    raise_format(&mut document, FORMAT_OF_PAIRS)?;
+                }
             }
         }
     }
     Some(document.to_string())
+}
+
+fn raise_format(document: &mut DocumentMut, least: i64) -> Option<()> {
+    if document.get("format").and_then(|it| it.as_integer()) < Some(least) {
+        toml_keys::set(document, &["format".to_owned()], Some(least.into()))?;
+    }
+    Some(())
 }

@@ -11,7 +11,6 @@ pub(crate) mod doubts;
 
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
-use crate::scenarios::times::Times;
 use crate::settings::has_replicas;
 use fencepost_explore::grid::FaultFamily;
 use fencepost_jobfile::JobLock;
@@ -52,11 +51,7 @@ pub(crate) fn guarded_scenarios(hazard: Hazard, row: &JobRow) -> Vec<JobScenario
         Hazard::Pause => all.push(JobScenario::LeaderPauses),
         Hazard::Unreachable => all.push(JobScenario::Split),
         // The loss of every renewal has the same effect as a cut from the servers.
-        Hazard::LostReply
-            if row.lock.renewal().is_some_and(|it| it < Times::of(&row.job, &row.lock).work) =>
-        {
-            all.push(JobScenario::ServersLost);
-        }
+        Hazard::LostReply if row.renews_during_work() => all.push(JobScenario::ServersLost),
         _ => {}
     }
     all

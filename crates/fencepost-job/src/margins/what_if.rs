@@ -65,6 +65,12 @@ impl Tolerated {
         matches!(self, Tolerated::Margin(margin) if margin.approximate)
     }
 
+    /// The size in the failing run, if that needs this fault and one of another kind. Otherwise `None`.
+    pub fn size_beside_another(&self) -> Option<u64> {
+        let Tolerated::Margin(margin) = self else { return None };
+        margin.breaks.filter(|_| !margin.beside.is_empty())
+    }
+
     /// Whether this is clearly less than `other`, whose faults had sizes up to `tried`.
     pub fn is_below(&self, other: &Tolerated, tried: Span) -> bool {
         match (self, other) {
@@ -99,7 +105,7 @@ impl WhatIf<'_> {
     pub fn outage(&self, row: &JobRow, scenario: JobScenario) -> Option<Outage> {
         self.search(row, scenario, |search| {
             let is_stuck = search.findings.breaks.iter().any(|found| found.property == PROGRESS);
-            let (length, _) = search.longest_outage.filter(|_| search.doubt.is_none())?;
+            let length = search.longest_outage.filter(|_| search.doubt.is_none())?.length;
             Some(if is_stuck && row.lock.lease().is_none() { Outage::Endless } else { Outage::Lasts(length) })
         })?
     }

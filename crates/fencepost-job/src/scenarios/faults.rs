@@ -47,6 +47,12 @@ fencepost_model::named! {
         ClocksDrift = "job-drift",
         /// Split brain
         Split = "job-split",
+        /// A holder loses the servers, and pauses
+        CutAndPause = "job-cut-pause",
+        /// A holder loses the servers, and a clock jumps
+        CutAndJump = "job-cut-jump",
+        /// A holder loses the servers, and its clock runs slow
+        CutAndDrift = "job-cut-drift",
         /// Short work, without a fault
         Cost = "job-cost",
         /// The servers refuse connections
@@ -93,7 +99,7 @@ impl JobScenario {
         match self {
             JobScenario::HolderCutOff => kind.has_data(),
             // Between ticks, a drift adds up to a skew.
-            JobScenario::ClocksDrift => kind != JobKind::Tick,
+            JobScenario::ClocksDrift | JobScenario::CutAndDrift => kind != JobKind::Tick,
             _ => true,
         }
     }
@@ -103,11 +109,17 @@ impl JobScenario {
         self.refuses() || self.keeps_lock() || self == JobScenario::ReplyLost
     }
 
-    /// Refused connections differ from silence only for a holder that depends on its servers while it works.
+    /// Refused connections differ from silence, and a partition adds to another fault, only for a holder that depends on
+    /// its servers while it works. A pair would take a real system minutes.
     pub(crate) fn can_affect(self, row: &JobRow) -> bool {
-        let Times { work, .. } = Times::of(&row.job, &row.lock);
-        let renews_in_work = row.lock.renewal().is_some_and(|interval| interval <= work + work);
-        !self.refuses() || renews_in_work || row.lock.features().keep_alive || row.lock.lease().is_none()
+        match self {
+            _ if self.is_pair() => row.depends_on_servers() && !row.lock.kind.is_real(),
+            _ => !self.refuses() || row.depends_on_servers(),
+        }
+    }
+
+    fn is_pair(self) -> bool {
+        matches!(self, JobScenario::CutAndPause | JobScenario::CutAndJump | JobScenario::CutAndDrift)
     }
 
     fn refuses(self) -> bool {
@@ -136,6 +148,7 @@ impl JobScenario {
     }
 
     fn schedule(self, row: &JobRow, times: Times) -> Schedule {
+        let times = if self.is_pair() { times.until_takeover(&row.lock) } else { times };
         if self.keeps_lock() {
             let mut schedule = self.continuous(times);
             schedule.workload.insert("use", UseCase::Uninterrupted.word().into());
@@ -165,7 +178,7 @@ impl JobScenario {
 
     /// The schedule of clients that ask for the lock again and again.
     fn continuous(self, times: Times) -> Schedule {
-        let Times { lease, start, election, .. } = times;
+        let Times { lease, start, election, election_timeout, .. } = times;
         let work = if self == JobScenario::Work { times.calm_work } else { times.struck_work };
         let pace = lease.max(Span::from_secs(2));
         let two_tenures = (start + work).saturating_mul(2);
@@ -173,7 +186,7 @@ impl JobScenario {
             JobScenario::Cost => start.saturating_mul(3) + election,
             JobScenario::Work => two_tenures,
             JobScenario::ServerCrashes => two_tenures.max(percent(pace, 200) + LEAST_FAULT + work),
-            _ => two_tenures + pace,
+            _ => two_tenures + pace.max(election_timeout),
         };
         let mut workload = match self {
             JobScenario::Cost => keys! { "hold": "1ms", "think": range(Span::ZERO, Span::from_millis(10)) },
@@ -192,8 +205,26 @@ impl JobScenario {
         let early = |kind, keys| vec![at(range(percent(start, 50), start + struck_work), kind, keys)];
         let size = range(Span::from_millis(10), largest_fault);
         let offset = || keys! { "min": format!("-{largest_fault}"), "max": time(largest_fault) };
+        let drift = || {
+            early("drift", keys! { "who": "holder", "ppm": format!("-{LARGEST_DRIFT}ppm"), "opposed": true })
+        };
+        let in_cut = |others: Vec<FaultTable>| {
+            [
+                early("partition", keys! { "who": "holder", "from": "servers", "hold": time(largest_fault) }),
+                others,
+            ]
+            .concat()
+        };
         match self {
             Work | Cost => Vec::new(),
+            CutAndPause => in_cut(HolderPauses.faults(times, pace)),
+            CutAndDrift => in_cut(drift()),
+            CutAndJump => {
+                // A lease ends early if the server's clock is set forward, or that of a client which dates it is set back.
+                let back = keys! { "min": format!("-{largest_fault}"), "max": "-10ms" };
+                let of_server = early("jump", keys! { "who": "server", "by": size });
+                in_cut([of_server, early("jump", keys! { "who": "holder", "by": back })].concat())
+            }
             HolderDies => early("power-cut", keys! { "who": "holder" }),
             HolderCutOff => early("partition", keys! { "who": "holder", "hold": size }),
             HolderPauses => early("pause", keys! { "who": "holder", "hold": size }),
@@ -216,10 +247,7 @@ impl JobScenario {
                 let all = ["c1", "c2", "c3"].map(|client| keys! { "who": client, "by": offset() });
                 all.map(|keys| FaultTable { when: None, kind: "skew", keys }).into()
             }
-            ClocksDrift => early(
-                "drift",
-                keys! { "who": "holder", "ppm": format!("-{LARGEST_DRIFT}ppm"), "opposed": true },
-            ),
+            ClocksDrift => drift(),
             ServerCrashes => {
                 let seldom = range(pace, percent(pace, 200));
                 vec![every(seldom, "power-cut", keys! { "who": "server", "restart-after": size })]

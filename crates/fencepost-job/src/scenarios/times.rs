@@ -32,6 +32,8 @@ pub(crate) struct Times {
     pub start: Span,
     /// The further time that servers may need for their first election, if their ticks follow the session.
     pub election: Span,
+    /// The longest time after which a server that misses its leader begins an election.
+    pub election_timeout: Span,
 }
 
 impl Times {
@@ -54,14 +56,27 @@ impl Times {
             largest_fault,
             start: Span::from_secs(1) + extra_latency.saturating_mul(20),
             election: lock.renewal().filter(|_| lock.server_count() > 1).unwrap_or_default().min(LONG_LEASE),
+            election_timeout: span_of(lock, "election-timeout").unwrap_or_default().saturating_mul(2),
         }
     }
+
+    /// The same times, with no more work than a holder needs in order to renew once, and then to lose its lock.
+    pub fn until_takeover(self, lock: &Variant) -> Times {
+        let renewals = lock.configured_renewal().unwrap_or_default().saturating_mul(2);
+        let most = takeover(lock).map_or(self.struck_work, |time| whole_seconds(time + renewals));
+        Times { struck_work: self.struck_work.min(most), ..self }
+    }
+}
+
+/// The time until a silent holder has lost the lock; `None` if it has no bound.
+fn takeover(lock: &Variant) -> Option<Span> {
+    (lock.descriptor.bounds)(&lock.settings).map(|it| it.dead_holder).or(lock.lease())
 }
 
 /// The time in which a fault has had all its effects: it has ended, TCP has delivered what it held up, and a rival has
 /// taken over. Longer work only repeats renewals. `None` if the data sheet does not bound that time.
 fn longest_telling_work(lock: &Variant, work: Span, largest_fault: Span) -> Option<Span> {
-    let takeover = (lock.descriptor.bounds)(&lock.settings).map(|it| it.dead_holder).or(lock.lease())?;
+    let takeover = takeover(lock)?;
     let renewal_stops = lock.features().service_level?.max_hold.filter(|most| *most < work);
     let effects = largest_fault.saturating_mul(2) + takeover + renewal_stops.unwrap_or_default();
     Some(whole_seconds(effects).max(LEAST_SHORTENED_WORK))

@@ -1,13 +1,12 @@
 //! Finds a setting with which a kind of fault no longer gives a lock two holders.
 
-use super::widening::Widener;
+use super::widening::{Widener, is_free_of};
 use crate::changes::steps::Steps;
 use crate::changes::{SuggestedChange, options, switches};
 use crate::margins::limits::GuardedHarm;
 use crate::margins::what_if::Tolerated;
 use fencepost_explore::grid::{FaultFamily, Harm};
 use fencepost_model::SettingKind;
-use fencepost_sim::RunResult;
 use serde::{Deserialize, Serialize};
 
 /// The most settings that get a whole search, for one kind of fault.
@@ -34,10 +33,7 @@ impl Widener<'_> {
         let failing =
             cells.iter().filter_map(|(_, cell)| self.job.worst.get(&cell.row)?.two_holders.as_ref());
         let failing = Vec::from_iter(failing);
-        let is_spared = |run: &RunResult| {
-            let mut broken = run.judgement.properties.iter().filter(|it| it.verdict.is_violated());
-            broken.all(|it| Harm::of_property(it.property) != Harm::Exclusion)
-        };
+        let is_spared = is_free_of(Harm::Exclusion);
         let vocabulary = self.job.what_if.catalogue.vocabulary();
         let steps = Steps::of(self.row, &vocabulary);
         let changes = switches(&self.row.lock).into_iter();

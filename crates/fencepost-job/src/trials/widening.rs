@@ -10,6 +10,7 @@ use crate::margins::what_if::Tolerated;
 use crate::rows::JobRow;
 use crate::scenarios::faults::JobScenario;
 use fencepost_explore::grid::{FaultFamily, Harm, Outage, weakest};
+use fencepost_explore::tolerance::OutageRun;
 use fencepost_model::{EndOfRun, Fault, Plan, Span};
 use fencepost_sim::RunResult;
 use fencepost_sweep::job::contradictions;
@@ -22,7 +23,7 @@ const QUICK_RESTART: Span = Span::from_millis(10);
 /// A shorter outage is left as it is.
 const NOTABLE_OUTAGE: Outage = Outage::Lasts(Span::from_secs(1));
 
-/// A change that widens the margin of the data in one column.
+/// A change that widens the margin in one column.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct Widening {
     pub faults: FaultFamily,
@@ -56,10 +57,7 @@ impl Widener<'_> {
         let ((margin, _), plan) =
             (cell.margin_of(Harm::Data)?, self.job.worst.get(&cell.row)?.damage.as_ref()?);
         let is_wider = |tolerated: &Tolerated| is_clearly_wider(tolerated, margin);
-        let is_spared = |run: &RunResult| {
-            let mut broken = run.judgement.properties.iter().filter(|it| it.verdict.is_violated());
-            broken.all(|it| Harm::of_property(it.property) != Harm::Data)
-        };
+        let is_spared = is_free_of(Harm::Data);
         // A cure for a quick restart need not help in the longest crash, which also outlasts the lease.
         let quick = (margin.tolerated() == 0).then(|| with_quick_restarts(plan));
         let quick =
@@ -81,7 +79,7 @@ impl Widener<'_> {
     pub fn shorter_outage(&self) -> Option<ShorterOutage> {
         let (column, cell) = self.job.table.longest_outage(self.job.in_grid(self.row))?;
         let (scenario, outage) = (&column.scenario.id, cell.outage.filter(|it| *it > NOTABLE_OUTAGE)?);
-        let (length, plan) = self.job.worst.get(&cell.row)?.outage.as_ref()?;
+        let OutageRun { length, plan } = self.job.worst.get(&cell.row)?.outage.as_ref()?;
         let wanted = if outage == Outage::Endless { Span::LONGEST } else { Span(length.0 / 10 * 9) };
         let is_shorter = |run: &RunResult| run.judgement.longest_outage < wanted;
         let vocabulary = self.job.what_if.catalogue.vocabulary();
@@ -101,7 +99,7 @@ impl Widener<'_> {
     }
 
     /// A change helps only if the lock still works without a fault.
-    fn first_that_helps<T>(
+    pub(super) fn first_that_helps<T>(
         &self,
         changes: Vec<JobRow>,
         worst: &Plan,
@@ -132,8 +130,16 @@ impl Widener<'_> {
     }
 }
 
+/// A test of whether a run does without this harm.
+pub(super) fn is_free_of(harm: Harm) -> impl Fn(&RunResult) -> bool + Copy {
+    move |run| {
+        let mut broken = run.judgement.properties.iter().filter(|it| it.verdict.is_violated());
+        broken.all(|it| Harm::of_property(it.property) != harm)
+    }
+}
+
 /// Whether a change has widened the margin by more than a fifth.
-fn is_clearly_wider(changed: &Tolerated, before: &StoredMargin) -> bool {
+pub(super) fn is_clearly_wider(changed: &Tolerated, before: &StoredMargin) -> bool {
     match changed {
         Tolerated::All => true,
         Tolerated::Margin(new) => {

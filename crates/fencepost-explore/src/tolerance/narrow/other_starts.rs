@@ -11,7 +11,7 @@ use fencepost_model::{FaultKind, Span};
 use std::sync::Arc;
 
 /// The start of a fault is moved by its size, divided by each of these.
-pub(super) const SHIFTS: [i64; 4] = [2, 3, 6, 16];
+const SHIFTS: [i64; 4] = [2, 3, 6, 16];
 /// The number of further tenures of each slowed holder.
 const LUCKS: u64 = 12;
 /// The most times that the lead gets so many tenures.

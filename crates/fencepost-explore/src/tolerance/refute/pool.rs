@@ -80,7 +80,9 @@ impl Pool {
             failed: Leads(Vec::new()),
             misses: Leads(Vec::new()),
             danger: Danger::of_enumeration(runner, claim),
-            is_data_at_risk: (is_open || has_bad_tokens) && !variant.gate.checks_versions(),
+            is_data_at_risk: runner.has_data
+                && (is_open || has_bad_tokens)
+                && !variant.gate.checks_versions(),
         };
         let (of_scenario, of_search): (Vec<_>, Vec<_>) = runner.tried.iter().partition(|it| it.world.is_seed);
         of_search.into_iter().for_each(|candidate| pool.add(runner, claim, candidate));

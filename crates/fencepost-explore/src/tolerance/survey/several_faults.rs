@@ -22,7 +22,6 @@ impl Surveyor<'_, '_> {
         };
         let first = Vec::from_iter(self.survey.watched.iter().map(|(it, _)| it).filter(is_new).cloned());
         let Some(mut count) = first.first().map(|it| it.faults.len()) else { return Ok(()) };
-        self.one_after_another()?;
         let mut repeated = [first.clone(), self.before_expiry(&first)].concat();
         let (mut spread, mut overlapping) = (first.clone(), first);
         for _ in 1..MOST_FAULTS {
@@ -44,20 +43,6 @@ impl Surveyor<'_, '_> {
             count += 1;
         }
         Ok(())
-    }
-
-    /// Begins each other fault of the file just before a watched one ends.
-    fn one_after_another(&mut self) -> Result<(), String> {
-        let chained = |(first, _): &(Candidate, _)| {
-            let (last, began) = first.faults.last().zip(first.began)?;
-            let ends = (began.since(Instant::START) + duration(&last.what)).saturating_sub(Span(1));
-            let mut seen = BTreeSet::from([origin(last)]);
-            let mut all = self.with_another(first, &Placement::At(ends));
-            all.retain(|it| it.faults.last().is_some_and(|added| seen.insert(origin(added))));
-            Some(all)
-        };
-        let all = self.survey.watched.iter().filter(|_| !self.has_damage()).filter_map(chained).flatten();
-        self.judge(self.affordable(all.map(|candidate| (candidate, None)).collect()))
     }
 
     /// The faults that end shortly before they cost a holder its lock. A new leader starts the lease again, so several of

@@ -1,7 +1,7 @@
 //! Says what each fix assumes and costs, and gives the code of the recommended one and of its alternative.
 
 use super::choice::against_safe_row;
-use super::limits::result;
+use super::limits::{is_harmful, result};
 use super::picks::recommended;
 use crate::formatting::{as_set, distinct, either};
 use crate::recipe::{DataStore, RecipeFor, token_source};
@@ -112,7 +112,8 @@ fn least_hold(lock: &GridLock) -> Option<String> {
 pub(super) fn terms(row: &RowAnswer, lock: &GridLock) -> String {
     let servers = lock.head.job.map_or(0, |job| job.servers);
     let mut parts = Vec::from_iter(row.guarded_by.map(|fix| assumption(fix, servers).to_owned()));
-    let skipping = distinct(row.skipped.iter().map(|it| result(it.faults, &it.tolerated)));
+    let skipped = row.skipped.iter().filter(|it| is_harmful(it.faults, &it.tolerated));
+    let skipping = distinct(skipped.map(|it| result(it.faults, &it.tolerated)));
     parts.extend((!skipping.is_empty()).then(|| format!("A job is never done after {}", either(skipping))));
     parts.extend((!row.keys.is_empty()).then(|| format!("In a job file: `{}`", row.keys.join("`, `"))));
     parts.join(". ")

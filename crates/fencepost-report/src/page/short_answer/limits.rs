@@ -33,7 +33,7 @@ pub(super) fn of_two_holders(job: &JobAnswer) -> Vec<(&str, String)> {
             .limits
             .columns
             .iter()
-            .filter(|it| it.harm == GuardedHarm::TwoHolders && it.tolerated != Tolerated::All);
+            .filter(|it| it.harm == GuardedHarm::TwoHolders && is_harmful(it.faults, &it.tolerated));
         list(columns.map(|it| result(it.faults, &it.tolerated)))
     };
     let safe = job.rows.iter().filter(|row| row.limits.is_safe());
@@ -42,8 +42,8 @@ pub(super) fn of_two_holders(job: &JobAnswer) -> Vec<(&str, String)> {
 
 pub(super) fn of_two_leaders(job: &JobAnswer) -> Vec<(&str, String)> {
     let margins = |row: &RowAnswer| {
-        let harmful = row.two_holders.iter().filter(|it| it.tolerated != Tolerated::All);
-        list(distinct(harmful.map(|it| tolerated(&it.tolerated))))
+        let harmful = row.two_holders.iter().filter(|it| is_harmful(it.faults, &it.tolerated));
+        list(distinct(harmful.map(|it| with_partition(it.faults, &it.tolerated))))
     };
     // A check at the data does not change who leads.
     let rows = job.rows.iter().filter(|row| row.cure_of.is_none() || row.guarded_by.is_none());
@@ -69,9 +69,21 @@ fn lines(table: &GridTable, row: &RowAnswer) -> Vec<String> {
     all
 }
 
+/// Whether these faults do the harm. A pair counts only if it needs both of its faults.
+pub(super) fn is_harmful(faults: FaultFamily, found: &Tolerated) -> bool {
+    if faults.is_pair() { found.size_beside_another().is_some() } else { *found != Tolerated::All }
+}
+
+/// The words of a cell and, for a pair, its partition.
+pub(super) fn with_partition(faults: FaultFamily, found: &Tolerated) -> String {
+    let cell = tolerated(found);
+    if faults.is_pair() { format!("{cell} in a partition") } else { cell }
+}
+
 pub(super) fn result(faults: FaultFamily, found: &Tolerated) -> String {
-    let (column, cell) = (faults.word(), tolerated(found));
+    let (column, cell) = (faults.word(), with_partition(faults, found));
     match (found, faults) {
+        (Tolerated::All, _) if faults.is_pair() => format!("no such harm after a {column}"),
         (Tolerated::All, _) => format!("no damage under {column}"),
         (_, FaultFamily::LateWrite | FaultFamily::Other) => format!("{cell} under {column}"),
         _ => cell,

@@ -18,6 +18,13 @@ const NOT_MEASURED: &str = "not measured";
 /// A row about two holders: its label, and the families of faults that it covers.
 pub(super) type FaultRow = (&'static str, &'static [FaultFamily]);
 
+/// The rows below that of a partition. Each is shown if its pair is weak for any lock.
+const PAIR_ROWS: [FaultRow; 3] = [
+    ("  with a pause", &[FaultFamily::PauseInPartition]),
+    ("  with a clock's jump", &[FaultFamily::JumpInPartition]),
+    ("  with a clock's drift", &[FaultFamily::DriftInPartition]),
+];
+
 pub(super) struct LockTable<'a> {
     pub locks: Vec<&'a RowAnswer>,
     pub faults: Vec<FaultRow>,
@@ -91,7 +98,7 @@ impl<'a> LockTable<'a> {
         let columns = named.map(column).collect::<Option<_>>().filter(|_| job.compares_locks)?;
         let builder = TableBuilder { table, job, columns, is_running };
         let faults = builder.fault_rows();
-        let two_holders = faults.iter().map(|row| builder.of_faults(row)).collect();
+        let two_holders = faults.iter().flat_map(|row| builder.with_pairs(row)).collect();
         let mut groups = vec![
             builder.design(),
             RowGroup { question: Some("What gives it two holders?"), rows: two_holders },
@@ -154,6 +161,28 @@ impl TableBuilder<'_> {
         all.push(("a pause", &[Pause]));
         all.extend(is_news(Other).then_some(("a lagging replica", &[Other][..])));
         all
+    }
+
+    /// The row of these faults. That of a partition is followed by its pairs, once they are all searched.
+    fn with_pairs(&self, faults: &FaultRow) -> Vec<LockRow> {
+        let mut row = self.of_faults(faults);
+        if !faults.1.contains(&FaultFamily::Partition) {
+            return vec![row];
+        }
+        let mut weak = Vec::new();
+        for (cell, column) in row.cells.iter_mut().zip(&self.columns) {
+            if !PAIR_ROWS.iter().all(|(_, families)| self.is_final(column.in_grid, families)) {
+                *cell = LockCell::plain(PENDING);
+                continue;
+            }
+            let own = column.answer.weak_pairs();
+            if cell.tone == Tone::Good && !own.is_empty() {
+                "safe alone".clone_into(&mut cell.text);
+            }
+            weak.extend(own.iter().map(|pair| pair.faults));
+        }
+        let pairs = PAIR_ROWS.iter().filter(|(_, families)| weak.contains(&families[0]));
+        [row].into_iter().chain(pairs.map(|pair| self.of_faults(pair))).collect()
     }
 
     fn of_faults(&self, (label, families): &FaultRow) -> LockRow {

@@ -14,6 +14,7 @@ mod limits;
 mod lock_table;
 mod markdown;
 mod operations;
+mod pairs;
 mod picks;
 mod record;
 mod terminal;
@@ -198,6 +199,7 @@ impl<'a> ShortAnswer<'a> {
                 &mut self.keys
             }
         };
+        beside_table.extend(pairs::sentences(job));
         beside_table.extend(job.named().filter_map(design::bare_majority));
         beside_table.extend(design::safe_settings(job));
         beside_table.extend(approximate_key(job));

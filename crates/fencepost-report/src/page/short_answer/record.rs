@@ -2,11 +2,11 @@
 
 use super::assumed::MISTAKES;
 use super::choice::against_safe_row;
+use super::limits::{is_harmful, with_partition};
 use super::lock_table::server_loss_in_words;
 use super::{LIMITS, ShortAnswer, fixes, operations, picks};
 use crate::formatting::{distinct, list, markdown_sentence as text};
-use crate::grid::margin::tolerated;
-use fencepost_job::{Choice, GuardedHarm, JobAnswer, Pick, RowAnswer, Tolerated};
+use fencepost_job::{Choice, GuardedHarm, JobAnswer, Pick, RowAnswer};
 
 impl ShortAnswer<'_> {
     /// Everything below the title. `None` unless the answer has a choice, or a reason against one.
@@ -85,8 +85,8 @@ fn why_rejected(job: &JobAnswer, index: usize, row: &RowAnswer) -> Option<String
     if pick.rows.contains(&index) || job.choice == Some(Choice::Take(index)) {
         return None;
     }
-    let harmful = row.limits.of_data().filter(|it| it.tolerated != Tolerated::All);
-    let margins = distinct(harmful.map(|it| tolerated(&it.tolerated)));
+    let harmful = row.limits.of_data().filter(|it| is_harmful(it.faults, &it.tolerated));
+    let margins = distinct(harmful.map(|it| with_partition(it.faults, &it.tolerated)));
     Some(match &row.objection {
         None if pick.reasons.is_empty() => "it is safe too".to_owned(),
         None => {
@@ -102,13 +102,14 @@ fn why_rejected(job: &JobAnswer, index: usize, row: &RowAnswer) -> Option<String
 
 fn two_holders(job: &JobAnswer, row: &RowAnswer) -> Option<String> {
     let named = job.named().find(|it| it.name == row.lock_name()).filter(|_| row.fixes.len() <= 1);
-    let mut margins = Vec::from_iter(named.unwrap_or(row).two_holders.iter().map(|it| &it.tolerated));
+    let mut margins =
+        Vec::from_iter(named.unwrap_or(row).two_holders.iter().map(|it| (it.faults, &it.tolerated)));
     if margins.is_empty() {
-        margins.extend(
-            row.limits.columns.iter().filter(|it| it.harm == GuardedHarm::TwoHolders).map(|it| &it.tolerated),
-        );
+        let columns = row.limits.columns.iter().filter(|it| it.harm == GuardedHarm::TwoHolders);
+        margins.extend(columns.map(|it| (it.faults, &it.tolerated)));
     }
-    let harmful = distinct(margins.into_iter().filter(|it| **it != Tolerated::All).map(tolerated));
+    margins.retain(|(faults, found)| is_harmful(*faults, found));
+    let harmful = distinct(margins.into_iter().map(|(faults, found)| with_partition(faults, found)));
     let lock = row.lock_name();
     (!harmful.is_empty())
         .then(|| format!("Two clients can still be given {lock} at once: {}.", harmful.join(", ")))
