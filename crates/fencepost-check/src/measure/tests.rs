@@ -169,6 +169,6 @@ fn measures_are_read_as_they_were_written() {
     let measured = fires(handed_over(), "kill", "n1").killed("n1").measured();
     let text = serde_json::to_string(&measured).expect("measures are JSON");
     assert!(text.contains("[2000000,1000000,0,0]"), "{text}");
-    let stored = Measures { contention: Default::default(), ..measured };
+    let stored = Measures { contention: Default::default(), oldest_lease: Default::default(), ..measured };
     assert_eq!(serde_json::from_str::<Measures>(&text).expect("the JSON can be read back"), stored);
 }
