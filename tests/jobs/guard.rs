@@ -55,7 +55,7 @@ fn a_longer_outage_fails_only_beyond_the_limit_and_an_improvement_never_does() {
     let output = project.run("compare lock.toml --against before");
     output.expect(0, &["the longest outage grows from 3.", "fencepost compare lock.toml --accept`"]);
     edit(&project, FILE, "lease = '6s'", "lease = '9s'");
-    project.run("compare lock.toml").expect(1, &["`floor.outage` allows 8s"]);
+    project.run("compare lock.toml").expect(1, &["`floor.outage` allows 7s"]);
 }
 
 #[test]

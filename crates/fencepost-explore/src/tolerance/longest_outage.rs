@@ -47,6 +47,10 @@ pub(super) fn longest_outage(runner: &Runner<'_>) -> Result<Option<OutageRun>, S
             *run = search.prolonged(run.clone())?;
         }
     }
+    // Real servers end a session up to seconds later than their models do, so a run with every poll would be too kind.
+    if runner.target.variant.features().keep_alive {
+        all.extend(runner.outages.runs().next().cloned());
+    }
     Ok(all.into_iter().min_by_key(|run| Reverse(run.length)))
 }
 

@@ -114,7 +114,13 @@ pub(super) fn losses(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<Los
             floor,
         })
     };
-    now.limits.guarded().filter_map(loss).collect()
+    let mut all = Vec::from_iter(now.limits.guarded().filter_map(loss));
+    // A pair whose harm needs only one of its faults repeats the loss of that fault.
+    let is_repeated = |it: &Loss| it.now.faults.is_pair() && it.now.tolerated.size_beside_another().is_none();
+    if all.iter().any(|it| !it.now.faults.is_pair()) {
+        all.retain(|it| !is_repeated(it));
+    }
+    all
 }
 
 pub(super) fn notices(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<Notice> {
