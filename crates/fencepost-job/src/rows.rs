@@ -2,7 +2,6 @@
 
 use crate::fix::Fix;
 use crate::kind::JobKind;
-use crate::scenarios::times::Times;
 use crate::settings::{is_set_to, span_of};
 use fencepost_model::{Gate, Span, UseCase};
 use fencepost_scenario::{Adjustment, JOB_WORKLOADS, Job, Variant};
@@ -78,17 +77,6 @@ impl JobRow {
 
     pub(crate) fn use_case(&self) -> Option<UseCase> {
         UseCase::of(self.workload())
-    }
-
-    /// Whether a renewal can fall into the work, which a fault may make twice as long.
-    pub(crate) fn renews_during_work(&self) -> bool {
-        let work = Times::of(&self.job, &self.lock).work;
-        self.lock.renewal().is_some_and(|interval| interval <= work + work)
-    }
-
-    /// Whether a holder needs its servers while it works: for a renewal, a session or a connection.
-    pub(crate) fn depends_on_servers(&self) -> bool {
-        self.renews_during_work() || self.lock.features().keep_alive || self.lock.lease().is_none()
     }
 
     fn has_data_in_its_database(&self) -> bool {

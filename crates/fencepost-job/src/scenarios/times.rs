@@ -1,7 +1,7 @@
 //! The times of a job's scenarios.
 
 use crate::kind::JobKind;
-use crate::rows::USUAL_LEASE;
+use crate::rows::{JobRow, USUAL_LEASE};
 use crate::settings::span_of;
 use fencepost_model::Span;
 use fencepost_scenario::{Job, Variant};
@@ -65,6 +65,19 @@ impl Times {
         let renewals = lock.configured_renewal().unwrap_or_default().saturating_mul(2);
         let most = takeover(lock).map_or(self.struck_work, |time| whole_seconds(time + renewals));
         Times { struck_work: self.struck_work.min(most), ..self }
+    }
+}
+
+impl JobRow {
+    /// Whether a renewal can fall into the work, which a fault may make twice as long.
+    pub(crate) fn renews_during_work(&self) -> bool {
+        let work = Times::of(&self.job, &self.lock).work;
+        self.lock.renewal().is_some_and(|interval| interval <= work + work)
+    }
+
+    /// Whether a holder needs its servers while it works: for a renewal, a session or a connection.
+    pub(crate) fn depends_on_servers(&self) -> bool {
+        self.renews_during_work() || self.lock.features().keep_alive || self.lock.lease().is_none()
     }
 }
 
