@@ -41,8 +41,7 @@ impl Times {
         let lease = lock.lease().or(job.lease).unwrap_or(USUAL_LEASE);
         // Two and a half leases, or twice that for a lock that keeps a silent holder for longer.
         let usual = percent(lease, 250).max(LEAST_FAULT);
-        let takeover = (lock.descriptor.bounds)(&lock.settings).map(|bounds| bounds.dead_holder);
-        let for_lock = if takeover > Some(usual) { usual + usual } else { usual };
+        let for_lock = if takeover(lock) > Some(usual) { usual + usual } else { usual };
         let largest_fault = for_lock.max(job.largest_fault.unwrap_or_default());
         let extra_latency = job.latency.unwrap_or_default().saturating_sub(USUAL_LATENCY);
         let usual_share = if job.workload == Some(JobKind::Leader.word()) { 200 } else { 15 };
