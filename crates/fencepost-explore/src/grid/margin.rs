@@ -16,7 +16,7 @@ pub(super) fn stored_margin(
     let mut margin = StoredMargin::default();
     // The search shortens a run when it takes a fault away. `found` has kept its length, so it may need fewer faults.
     let needed = || found.plan.faults.iter().map(|fault| fault.what.kind());
-    // If a partition does the harm alone, then no size of the fault that is measured beside it is safe.
+    // No size of the measured fault is safe if the partition does the harm alone.
     let measured = measured_beside_partition(&target.scenario.id).filter(|_| needed().next().is_some());
     let kind = measured.or(needed().find(|kind| Some(*kind) == limit.kind)).or(needed().next());
     margin.fault = kind.map(|kind| kind.word().to_owned());

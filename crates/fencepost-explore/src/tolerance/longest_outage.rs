@@ -31,7 +31,8 @@ struct OutageSearch<'r, 'a> {
 
 /// `None` if no run had a grant. The plan of the result skips idle time.
 pub(super) fn longest_outage(runner: &Runner<'_>) -> Result<Option<OutageRun>, String> {
-    // While servers are down, the outage only shows how long that lasts. No table shows the outage of a pair.
+    // An outage after a fault of the servers only shows how long that fault lasts.
+    // No table shows the outage of a pair.
     if runner.is_sampled || runner.target.scenario.hits_servers() || runner.faults.measured.is_some() {
         return Ok(runner.outages.runs().next().cloned());
     }
