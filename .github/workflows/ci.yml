@@ -4,6 +4,7 @@ on:
   push:
     branches: [main]
   pull_request:
+  merge_group:
 
 permissions:
   contents: read
@@ -18,16 +19,23 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-go@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v7
         with:
           go-version-file: real/systems/go/go.mod
           cache: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-python@v7
+      # Python comes from conda-forge, because setup-python has no build for Debian. So does Kubernetes' API server.
+      - uses: mamba-org/setup-micromamba@v3
         with:
-          python-version: "3.15"
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: |
+          micromamba create --yes --prefix /opt/python --override-channels --channel conda-forge python=3.15 pip
+          echo /opt/python/bin >> "$GITHUB_PATH"
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
@@ -44,5 +52,7 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
       - run: rustup toolchain install 1.100 --profile minimal
       - run: cargo +1.100 check --locked -p fencepost --no-default-features

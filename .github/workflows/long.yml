@@ -19,16 +19,23 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-go@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v7
         with:
           go-version-file: real/systems/go/go.mod
           cache: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-python@v7
+      # Python comes from conda-forge, because setup-python has no build for Debian. So does Kubernetes' API server.
+      - uses: mamba-org/setup-micromamba@v3
         with:
-          python-version: "3.15"
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: |
+          micromamba create --yes --prefix /opt/python --override-channels --channel conda-forge python=3.15 pip
+          echo /opt/python/bin >> "$GITHUB_PATH"
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
@@ -50,25 +57,27 @@ jobs:
       options: --privileged --init
     steps:
       - uses: actions/checkout@v7
-      - uses: actions/setup-go@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v7
         with:
           go-version-file: real/systems/go/go.mod
           cache: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
-      - uses: actions/setup-python@v7
+      # Python comes from conda-forge, because setup-python has no build for Debian. So does Kubernetes' API server.
+      - uses: mamba-org/setup-micromamba@v3
         with:
-          python-version: "3.15"
+          micromamba-binary-path: /usr/local/bin/micromamba
+          init-shell: none
+      - run: |
+          micromamba create --yes --prefix /opt/python --override-channels --channel conda-forge python=3.15 pip
+          echo /opt/python/bin >> "$GITHUB_PATH"
       - uses: actions/setup-java@v6
         with:
           distribution: temurin
           java-version: 25
-      # Kubernetes' API server comes from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
-        with:
-          micromamba-binary-path: /usr/local/bin/micromamba
-          init-shell: none
       - run: rustup component add rustfmt clippy
       - run: git config --system --add safe.directory "$PWD"
       # Some tests build lock projects offline.

@@ -69,7 +69,8 @@ fn a_worse_lock_fails_and_a_harmless_change_passes() {
     commit(&project);
     // With a further commit, the parent of the change is no longer a good baseline.
     commit(&project);
-    for event in [PULL_REQUEST, GitHubEvent::Push { before: &main }] {
+    for event in [PULL_REQUEST, GitHubEvent::Push { before: &main }, GitHubEvent::MergeGroup { base: &main }]
+    {
         let (output, artifacts) = run_workflow_on(event, project.folder.path(), WORKFLOW);
         output.expect(1, &["::error file=scenarios/orders.toml", "no-lost-update"]);
         assert!(artifacts.read("fencepost/fencepost.html").contains("no-lost-update"));

@@ -36,7 +36,7 @@ fn a_workflow_checks_settings() {
     let tree = format!("{} tree --offline --manifest-path \"$3/Cargo.toml\"", real_cargo());
     write_script(&project, "bin/cargo", &format!("{tree} && cp -r built \"$6\""));
     let workflow = ".github/workflows/fencepost-job.yml";
-    project.write(workflow, project.read(workflow).replace("cargo install", "bin/cargo install"));
+    project.write(workflow, project.read(workflow).replace("cargo +1.100 install", "bin/cargo install"));
     // `tests/released` runs the template, which takes much longer.
     project.write(
         "lock.toml",
@@ -80,9 +80,11 @@ fn a_workflow_pins_its_runner_and_python_and_can_install_a_wheel() {
     project.run("new workflow try --binary vendor/fencepost.whl -- job").expect(0, &[]);
     let text = project.read(".github/workflows/fencepost-try.yml");
     assert!(YamlLoader::load_from_str(&text).is_ok(), "{text}");
-    for part in
-        ["runs-on: ubuntu-24.04", "python-version: \"3.15\"", "--target ~/fencepost vendor/fencepost.whl"]
-    {
+    for part in [
+        "runs-on: ubuntu-24.04",
+        "python-version: \"3.15\"",
+        "--ignore-requires-python --target ~/fencepost vendor/fencepost.whl",
+    ] {
         assert!(text.contains(part), "{part}: {text}");
     }
 }
@@ -137,7 +139,9 @@ fn an_installed_program_writes_projects_from_its_own_source() {
     assert!(project.read("remote/Cargo.toml").contains(r#"git = "https://example.org/f.git", rev = "abc""#));
     new("workflow --out git.yml").expect(0, &[]);
     assert!(
-        project.read("git.yml").contains("cargo install --git https://example.org/f.git --rev abc fencepost")
+        project
+            .read("git.yml")
+            .contains("cargo +1.100 install --git https://example.org/f.git --rev abc fencepost")
     );
 
     let source = "fencepost-source.tar.gz";
@@ -228,25 +232,55 @@ fn a_sweep_on_kubernetes_gives_the_result_of_one_machine() {
     let project = TempProject::new();
 
     project.run(&format!("new sweep kubernetes --parts 3 -- {SWEEP}")).expect(0, &[]);
+    run_on_kubernetes(&project, 3).expect(0, &["3 parts merged"]);
+    let folder = std::fs::read_dir(project.path("sweep")).unwrap().next().unwrap().unwrap().file_name();
+    assert_same_as_on_one_machine(&project, &format!("sweep/{}/whole", folder.display()));
+}
+
+#[test]
+#[ignore = "needs shell"]
+fn a_sweep_on_kubernetes_has_its_files_and_fails_with_its_result() {
+    let project = TempProject::new();
+    let scenario = |lock: &str| format!("title = 't'\nseeds = 2\nlength = '2s'\nlocks = ['{lock}']");
+    project.write("own.toml", scenario("always"));
+    project.run("new sweep kubernetes --parts 2 -- own.toml").expect(0, &["sweep.Dockerfile"]);
+    assert!(project.read("sweep.Dockerfile").contains(r#"COPY ["own.toml","own.toml"]"#));
+    run_on_kubernetes(&project, 2).expect(1, &["2 parts merged"]);
+    project.write("own.toml", scenario("redis"));
+    run_on_kubernetes(&project, 2).expect(0, &["2 parts merged"]);
+}
+
+/// Runs the containers of `sweep.yaml` here, and returns the output of the one that merges.
+fn run_on_kubernetes(project: &TempProject, parts: i64) -> CommandOutput {
     let documents = YamlLoader::load_from_str(&project.read("sweep.yaml")).expect("the file is valid YAML");
-    write_wrapper(&project, "bin/fencepost");
+    write_wrapper(project, "bin/fencepost");
     let path = format!("{}:{}", project.path("bin").display(), std::env::var("PATH").expect("PATH is set"));
-    let run = |job: &yaml_rust2::Yaml, index: &str| {
+    let run = |job: &yaml_rust2::Yaml, index: i64| {
         let container = &job["spec"]["template"]["spec"]["containers"][0];
         let words = ["command", "args"].iter().flat_map(|key| container[*key].as_vec().expect("a list"));
-        let volume = project.path("sweep").display().to_string();
-        let words: Vec<String> =
-            words.map(|word| word.as_str().expect("text").replace("/sweep", &volume)).collect();
-        succeed(
-            Command::new(&words[0]).args(&words[1..]).env("JOB_COMPLETION_INDEX", index).env("PATH", &path),
-        )
+        let words =
+            Vec::from_iter(words.map(|word| word.as_str().expect("text").replace("/sweep/", "sweep/")));
+        let mut command = Command::new(&words[0]);
+        command.args(&words[1..]).current_dir(&project.folder);
+        CommandOutput::of(command.env("JOB_COMPLETION_INDEX", index.to_string()).env("PATH", &path))
     };
-    assert_eq!(documents[1]["spec"]["completions"].as_i64(), Some(3));
-    for index in ["0", "1", "2"] {
-        run(&documents[1], index);
+    assert_eq!(documents[1]["spec"]["completions"].as_i64(), Some(parts));
+    assert_eq!(documents[2]["spec"]["backoffLimit"].as_i64(), Some(0));
+    (0..parts).for_each(|index| _ = run(&documents[1], index).expect(0, &[]));
+    run(&documents[2], 0)
+}
+
+#[test]
+#[ignore = "needs git"]
+fn a_workflow_runs_for_the_default_branch() {
+    let project = TempProject::new();
+    for args in ["init --quiet", "symbolic-ref refs/remotes/origin/HEAD refs/remotes/origin/develop"] {
+        succeed(&mut command_in(&project.folder, "git", args));
     }
-    assert!(run(&documents[2], "").contains("3 parts merged"));
-    assert_same_as_on_one_machine(&project, "sweep/whole");
+    project.run("new workflow job --binary https://example.org/f.tar.gz").expect(0, &[]);
+    let workflow = YamlLoader::load_from_str(&project.read(".github/workflows/fencepost-job.yml")).unwrap();
+    assert_eq!(workflow[0]["on"]["push"]["branches"][0].as_str(), Some("develop"));
+    assert!(workflow[0]["on"]["merge_group"].is_null());
 }
 
 #[test]

@@ -13,6 +13,8 @@ pub enum GitHubEvent<'a> {
     Push { before: &'a str },
     /// A pull request, with the branch that it goes into.
     PullRequest { base: &'a str },
+    /// A merge queue, with the commit on which its changes stand.
+    MergeGroup { base: &'a str },
 }
 
 impl GitHubEvent<'_> {
@@ -96,7 +98,7 @@ impl Runner<'_> {
                 // If the path is a single folder, upload only its contents.
                 let is_folder = self.machine.path("work/repository").join(&path).is_dir();
                 let paths = if is_folder { format!("{path}/.") } else { path.replace('\n', " ") };
-                Some(format!("mkdir -p {artifacts}/{name}; cp -r {paths} {artifacts}/{name}"))
+                Some(format!("mkdir -p {artifacts}/{name}; cp -r $(ls -d {paths}) {artifacts}/{name}"))
             }
             "actions/download-artifact" => {
                 Some(format!("mkdir -p {path}; cp -r {artifacts}/{} {path}", with("pattern")))
@@ -105,11 +107,14 @@ impl Runner<'_> {
         }
     }
 
-    /// Substitutes `${{ matrix.part }}` and `${{ github.event.before }}`, the only supported expressions.
+    /// Substitutes `${{ matrix.part }}` and the commit before the event, the only supported expressions.
     fn expand(&self, text: &str) -> String {
-        let before = if let GitHubEvent::Push { before } = self.event { before } else { "" };
-        let text =
-            text.replace("${{ matrix.part }}", &self.part).replace("${{ github.event.before }}", before);
+        let before = match self.event {
+            GitHubEvent::Push { before } | GitHubEvent::MergeGroup { base: before } => before,
+            GitHubEvent::PullRequest { .. } => "",
+        };
+        let text = text.replace("${{ matrix.part }}", &self.part);
+        let text = text.replace("${{ github.event.merge_group.base_sha || github.event.before }}", before);
         assert!(!text.contains("${{"), "this runner knows no such expression: {text}");
         text
     }
@@ -119,14 +124,18 @@ impl Runner<'_> {
         let added = fs::read_to_string(&path_file).unwrap_or_default().replace('\n', ":");
         let path = added + &std::env::var("PATH").expect("there is a PATH");
         let mut bash = Command::new("bash");
-        // A workflow must not change this machine, so `sudo` only prints its command.
-        bash.args(["-e", "-c", &format!("sudo() {{ echo \"sudo $*\"; }}\n{script}")])
-            .current_dir(self.machine.path("work/repository"))
-            .stdin(Stdio::null());
+        // A workflow must not change this machine, so `sudo` and `rustup` only print their commands.
+        bash.args([
+            "-e",
+            "-c",
+            &format!("sudo() {{ echo \"sudo $*\"; }}\nrustup() {{ echo \"rustup $*\"; }}\n{script}"),
+        ])
+        .current_dir(self.machine.path("work/repository"))
+        .stdin(Stdio::null());
         bash.env("PATH", path).env("HOME", self.machine.path("home")).env("GITHUB_PATH", path_file);
         bash.env("GITHUB_STEP_SUMMARY", self.machine.path("summary")).env("NO_COLOR", "1");
         let base = if let GitHubEvent::PullRequest { base } = self.event { base } else { "" };
-        bash.env("GITHUB_BASE_REF", base);
+        bash.env("GITHUB_BASE_REF", base).env("GITHUB_OUTPUT", self.machine.path("output"));
         for (name, value) in variables.as_hash().into_iter().flatten() {
             bash.env(name.as_str().expect("a name"), self.expand(value.as_str().expect("text")));
         }

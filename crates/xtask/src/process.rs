@@ -18,7 +18,7 @@ impl BuildRuntime {
     /// The flags for the compiler and for rustdoc.
     ///
     /// `RUSTFLAGS` must always be set, even to an empty value. Measured: an empty `RUSTFLAGS`
-    /// replaces `build.rustflags` of the repository's configuration.
+    /// replaces the `rustflags` of the repository's configuration.
     /// `--config build.rustflags=[]` and an empty `CARGO_BUILD_RUSTFLAGS` leave it unchanged.
     pub fn flags(self) -> &'static str {
         match self {

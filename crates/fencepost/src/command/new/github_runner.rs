@@ -8,6 +8,8 @@ use std::path::Path;
 
 /// The path of fencepost's source in the user's repository.
 const SOURCE: &str = ".github/fencepost-source.tar.gz";
+/// The compiler for fencepost. The toolchain file of the user's repository must not choose it.
+const RUST: &str = env!("CARGO_PKG_RUST_VERSION");
 
 /// The steps of a workflow that install fencepost: from the archive or wheel at `binary`, or else from the
 /// source of this program.
@@ -19,7 +21,10 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> 
     let (key, build) = match Source::find() {
         Some(Source::Git { url, revision }) => {
             let revision = job_word(&revision)?;
-            (revision.clone(), format!("cargo install --git {} --rev {revision} fencepost", job_word(&url)?))
+            (
+                revision.clone(),
+                format!("cargo +{RUST} install --git {} --rev {revision} fencepost", job_word(&url)?),
+            )
         }
         Some(source) => {
             let path = Path::new(SOURCE);
@@ -31,7 +36,7 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> 
             let build = format!(
                 "mkdir -p ~/fencepost-source
             tar -xzf {SOURCE} -C ~/fencepost-source
-            cargo install --path ~/fencepost-source/crates/fencepost"
+            cargo +{RUST} install --path ~/fencepost-source/crates/fencepost"
             );
             (format!("${{{{ hashFiles('{SOURCE}') }}}}"), build)
         }
@@ -55,8 +60,12 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> 
     );
     let step = format!(
         "      - name: Install fencepost
+        # `cargo install --git` does not read these flags from fencepost's repository.
+        env:
+          RUSTFLAGS: --cfg madsim --cfg tokio_unstable
         run: |
           if ! test -x ~/fencepost/bin/fencepost; then
+            rustup toolchain install {RUST} --profile minimal
             {build} --locked --root ~/fencepost
           fi
           echo ~/fencepost/bin >> \"$GITHUB_PATH\"
@@ -67,11 +76,18 @@ pub(super) fn install_step(binary: Option<&str>, created: &mut CreatedFiles) -> 
 
 /// The steps that build the user's Cargo project with this script, and cache the build under this name.
 pub(super) fn cargo_build(name: &str, script: &str) -> String {
-    cached(
+    let compiler = "      # A cache is never replaced, so its key names the compiler.
+      - id: rust
+        run: echo \"version=$(rustc -V | cut -d ' ' -f 2)\" >> \"$GITHUB_OUTPUT\"
+";
+    let build = cached(
         &format!("      - name: Build the project\n        run: |\n          {script}\n"),
         "|\n            ~/.cargo/registry\n            target",
-        &format!("{name}-${{{{ runner.os }}}}-${{{{ hashFiles('Cargo.lock') }}}}"),
-    )
+        &format!(
+            "{name}-${{{{ runner.os }}}}-${{{{ steps.rust.outputs.version }}}}-${{{{ hashFiles('Cargo.lock') }}}}"
+        ),
+    );
+    format!("{compiler}{build}")
 }
 
 /// Puts a step between those that restore and save what it builds.
@@ -125,8 +141,9 @@ fn download(variables: &str, url: &str) -> String {
 fn install_wheel(wheel: &str) -> String {
     format!(
         "      - name: Install fencepost
+        # Only the wheel's executable is needed, which runs without Python.
         run: |
-          python3 -m pip install --no-deps --target ~/fencepost {wheel}
+          python3 -m pip install --no-deps --ignore-requires-python --target ~/fencepost {wheel}
           echo ~/fencepost/bin >> \"$GITHUB_PATH\"
 "
     )

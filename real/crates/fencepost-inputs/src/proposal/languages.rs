@@ -130,7 +130,7 @@ pub(super) fn go(files: &mut ProjectFiles<'_>, proposal: &mut TryProposal) {
     let lines = text.lines().filter(is_direct).filter_map(|line| line.split("//").next());
     proposal.add_clients(FILE, &lines.flat_map(|line| line.split(['/', ' ', '\t'])).collect::<Vec<_>>());
     let inputs = vec![format!("go-version-file: {FILE}")];
-    proposal.languages.push(Language { action: "actions/setup-go@v6", inputs, install: &[] });
+    proposal.languages.push(Language { action: "actions/setup-go@v7", inputs, install: &[] });
 
     let mut commands = files.names_in("cmd");
     commands.retain(|name| files.names_in(&format!("cmd/{name}")).iter().any(|file| file.ends_with(".go")));

@@ -20,6 +20,8 @@ jobs:
         part: [{{numbers}}]
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
 {{install}}
       # Exit codes up to 3 are results, which are judged together below.
       - name: Run the part
@@ -39,6 +41,8 @@ jobs:
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
 {{install}}
       - uses: actions/download-artifact@v8
         with:

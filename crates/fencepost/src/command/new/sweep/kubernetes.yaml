@@ -2,14 +2,15 @@
 #
 # Before: put the program into an image that your cluster can reach, and name that image twice below.
 #
-#   printf 'FROM debian:stable-slim\nCOPY fencepost /usr/local/bin/\n' > Dockerfile
 #   cp {{program}} fencepost
-#   docker build -t REGISTRY/fencepost . && docker push REGISTRY/fencepost
+#   docker build -f {{dockerfile}} -t REGISTRY/fencepost . && docker push REGISTRY/fencepost
 #
 # Then:
 #
 #   kubectl apply -f sweep.yaml
 #   kubectl logs -f job/fencepost-merge      says which parts are missing, and in the end the result
+#
+# That job fails unless the result is as expected. For another sweep, delete both jobs, and write this file again.
 
 # The parts are written to one volume, so its storage class has to support ReadWriteMany.
 apiVersion: v1
@@ -43,7 +44,7 @@ spec:
           args:
             - >-
               {{run}}
-              --partition auto/{{parts}} --quiet --out "/sweep/parts/part-$JOB_COMPLETION_INDEX" || test $? -le 3
+              --partition auto/{{parts}} --quiet --out "/sweep/{{folder}}/parts/part-$JOB_COMPLETION_INDEX" || test $? -le 3
           resources:
             requests:
               cpu: "2"
@@ -61,9 +62,10 @@ kind: Job
 metadata:
   name: fencepost-merge
 spec:
+  backoffLimit: 0
   template:
     spec:
-      restartPolicy: OnFailure
+      restartPolicy: Never
       containers:
         - name: fencepost
           image: REGISTRY/fencepost
@@ -71,8 +73,10 @@ spec:
           # As long as parts are missing, `merge` names them and ends with 254.
           args:
             - >-
-              until rm -rf /sweep/whole; fencepost merge /sweep/parts --out /sweep/whole || test $? -le 3;
-              do sleep 60; done
+              folder=/sweep/{{folder}};
+              until rm -rf $folder/whole; fencepost merge $folder/parts --out $folder/whole; code=$?; test $code -le 3;
+              do sleep 60; done;
+              rm -rf $folder/parts; exit $code
           volumeMounts:
             - name: sweep
               mountPath: /sweep

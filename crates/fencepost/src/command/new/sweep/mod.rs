@@ -1,12 +1,15 @@
 //! `fencepost new sweep`: writes a file that splits a run between the machines of a scheduler.
 
+mod image;
+
 use super::github_runner::{install_step, job_word, note_subfolder};
 use super::{CreatedFiles, check_free};
 use crate::cli::Cli;
 use crate::command::Command;
+use crate::supervisor::CommandStart;
 use crate::typed_command::quoted_path;
 use clap::Parser;
-use fencepost_sweep::store::quoted;
+use fencepost_sweep::store::{folder_name, quoted};
 use fencepost_sweep::{Partition, Refused};
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -15,6 +18,8 @@ const SCHEDULERS: [&str; 3] = ["slurm", "kubernetes", "github"];
 /// The default number of parts into which a sweep is split.
 const PARTS: u64 = 8;
 const MAX_GITHUB_PARTS: u64 = 256;
+/// The largest index of an array under Slurm's default `MaxArraySize`.
+const USUAL_SLURM_PARTS: u64 = 1_000;
 /// The default arguments for `fencepost run` in the generated job file.
 const RUN: [&str; 3] = ["comparison", "--seeds", "10000"];
 
@@ -61,6 +66,15 @@ pub(super) fn new(
         Some("github") => install_step(binary, &mut created)?,
         _ => String::new(),
     };
+    let dockerfile = path.with_extension("Dockerfile");
+    if scheduler == Some("kubernetes") {
+        image::write(&dockerfile, run, &mut created)?;
+    }
+    if scheduler == Some("slurm") && parts > USUAL_SLURM_PARTS {
+        created.note(format!(
+            "Slurm refuses more than {USUAL_SLURM_PARTS} parts, unless its `MaxArraySize` was raised."
+        ));
+    }
     // A Slurm job can call this executable by its path, which is the same on the cluster's nodes. Jobs for
     // other schedulers call plain `fencepost`.
     let program = own_path();
@@ -70,6 +84,8 @@ pub(super) fn new(
         .replace("{{run}}", &format!("{called} run {arguments}"))
         .replace("{{merge}}", &format!("{called} merge parts --out whole"))
         .replace("{{program}}", &program)
+        .replace("{{dockerfile}}", &quoted_path(&dockerfile).replace('\n', " "))
+        .replace("{{folder}}", &folder_name(&CommandStart::now().at(), &["sweep".to_owned()]))
         .replace("{{parts}}", &parts.to_string())
         .replace("{{numbers}}", &numbers);
     created.write(&path, &text)?;

@@ -3,10 +3,7 @@
 
 name: lock margins
 
-on:
-  push:
-    branches: [main, master]
-  pull_request:
+{{triggers}}
 
 permissions:
   contents: read
@@ -18,6 +15,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
+          persist-credentials: false
           # With the history, to find the baseline.
           fetch-depth: 0
 {{install}}

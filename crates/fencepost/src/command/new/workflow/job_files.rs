@@ -17,7 +17,7 @@ pub(super) fn write(
 ) -> Result<String, Refused> {
     let files = find();
     check_names(&files)?;
-    let text = with_margins(include_str!("job.yml"), "fencepost");
+    let text = with_margins(&super::with_triggers(include_str!("job.yml")), "fencepost");
     let install = install_step(binary, created)?;
     created.write(path, text.replace("{{install}}\n", &install))?;
     if let Some(first) = files.first() {

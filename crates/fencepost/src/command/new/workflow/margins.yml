@@ -45,3 +45,4 @@
         with:
           name: fencepost
           path: fencepost-run
+          include-hidden-files: true

@@ -10,18 +10,19 @@ use super::github_runner::{cargo_build, note_subfolder};
 use super::{CreatedFiles, check_free};
 use fencepost_sweep::{Refused, SCENARIO_FOLDER};
 use std::path::{Path, PathBuf};
+use std::process::Command;
 
 const KINDS: [&str; 4] = ["job", "scenarios", "try", "lock"];
 
 /// The start of a step whose script needs `$base`, the commit to compare with. That is empty if there is none.
-const BASELINE: &str = r#"        # The baseline is the branch that a pull request goes into, or this branch before the push.
+const BASELINE: &str = r#"        # The baseline is the branch that a pull request goes into, the base of a merge queue, or this branch before the push.
         env:
-          BEFORE_PUSH: ${{ github.event.before }}
+          BEFORE: ${{ github.event.merge_group.base_sha || github.event.before }}
         run: |
           if test -n "$GITHUB_BASE_REF"; then
             base=$(git merge-base HEAD "origin/$GITHUB_BASE_REF")
           else
-            base=$(git rev-parse --quiet --verify "$BEFORE_PUSH^{commit}" || git rev-parse --quiet --verify HEAD^1 || true)
+            base=$(git rev-parse --quiet --verify "$BEFORE^{commit}" || git rev-parse --quiet --verify HEAD^1 || true)
           fi
 "#;
 
@@ -62,7 +63,7 @@ pub(super) fn new(
         "lock" => {
             let build = "cargo test --no-run\n          cargo build --release";
             let step = fencepost_checkout::step(&mut created)? + &cargo_build("fencepost", build);
-            let text = include_str!("lock.yml").replace("{{fencepost}}\n", &step);
+            let text = with_triggers(include_str!("lock.yml")).replace("{{fencepost}}\n", &step);
             created.write(&path, with_margins(&text, "cargo run --quiet --release --"))?;
             "cargo test"
         }
@@ -74,6 +75,22 @@ pub(super) fn new(
     };
     note_subfolder(&path, &mut created);
     Ok(created.describe(next))
+}
+
+/// Starts a workflow for pull requests, merge queues, and pushes to the default branch. Pull requests share only its cache.
+fn with_triggers(workflow: &str) -> String {
+    let remote_head =
+        Command::new("git").args(["symbolic-ref", "--short", "refs/remotes/origin/HEAD"]).output();
+    let remote_head =
+        remote_head.map(|it| String::from_utf8_lossy(&it.stdout).into_owned()).unwrap_or_default();
+    let branches = match remote_head.trim().strip_prefix("origin/") {
+        Some(branch) => serde_json::Value::from(branch).to_string(),
+        None => "main, master".to_owned(),
+    };
+    workflow.replace(
+        "{{triggers}}",
+        &format!("on:\n  push:\n    branches: [{branches}]\n  pull_request:\n  merge_group:"),
+    )
 }
 
 /// Adds the steps that guard all job files. `program` starts fencepost.

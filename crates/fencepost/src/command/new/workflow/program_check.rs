@@ -35,8 +35,9 @@ pub(super) fn write(
         None => include_str!("try.yml").to_owned(),
     };
     let setup = server_step(&keys, created) + &project_steps(&proposal);
-    let text =
-        template.replace("{{setup}}\n", &setup).replace("{{install}}\n", &install_step(binary, created)?);
+    let text = super::with_triggers(&template)
+        .replace("{{setup}}\n", &setup)
+        .replace("{{install}}\n", &install_step(binary, created)?);
     created.write(path, text)?;
     if file.exists() {
         created.keep(file);

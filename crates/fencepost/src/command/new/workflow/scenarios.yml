@@ -4,10 +4,7 @@
 
 name: lock scenarios
 
-on:
-  push:
-    branches: [main, master]
-  pull_request:
+{{triggers}}
 
 permissions:
   contents: read
@@ -19,6 +16,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
+          persist-credentials: false
           # With the history, to find the baseline.
           fetch-depth: 0
 {{install}}
@@ -31,7 +29,7 @@ jobs:
           change=$(git rev-parse HEAD)
           git checkout --quiet --detach "$base"
           # Exit codes up to 3 are results. A baseline that cannot run must not block the change that repairs it.
-          if ! { {{fencepost}} run scenarios --grid --quiet --out fencepost-baseline || test $? -le 3; }; then
+          if ! { {{fencepost}} run scenarios --grid --out fencepost-baseline > /dev/null || test $? -le 3; }; then
             rm -rf fencepost-baseline
             echo "::warning::The baseline cannot be run, so only the expectations of the scenarios are checked."
           fi
@@ -47,3 +45,6 @@ jobs:
           path: |
             fencepost.html
             fencepost.xml
+            .fencepost
+          # That folder has the baseline's version of each changed scenario, for `replay`.
+          include-hidden-files: true

@@ -3,10 +3,7 @@
 
 name: lock under faults
 
-on:
-  push:
-    branches: [main, master]
-  pull_request:
+{{triggers}}
 
 permissions:
   contents: read
@@ -17,6 +14,8 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
 {{install}}
 {{setup}}
       - name: Run the program under faults

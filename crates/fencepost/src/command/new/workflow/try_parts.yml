@@ -3,10 +3,7 @@
 
 name: lock under faults
 
-on:
-  push:
-    branches: [main, master]
-  pull_request:
+{{triggers}}
 
 permissions:
   contents: read
@@ -21,6 +18,8 @@ jobs:
         part: [{{numbers}}]
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
 {{install}}
 {{setup}}
       # Exit codes up to 2 are results, which are judged together below.
@@ -39,6 +38,8 @@ jobs:
     timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
 {{install}}
       - uses: actions/download-artifact@v8
         with:
