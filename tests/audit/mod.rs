@@ -8,6 +8,7 @@ mod answer;
 mod arithmetic;
 mod compare;
 mod exact_margins;
+mod guard;
 mod job_scenarios;
 mod locks;
 mod ordinary_jobs;

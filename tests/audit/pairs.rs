@@ -111,8 +111,8 @@ impl Pair {
 
     fn flaw(&self) -> Option<(Flaw, String)> {
         let second = format!("{:?}", self.second).to_lowercase();
-        let name = if self.is_of_job { format!("job-cut-{second}") } else { "drawn".to_owned() };
-        let answer = Answer::of(&name, &self.text());
+        let search = if self.is_of_job { format!("search.measures = '{second}'\n") } else { String::new() };
+        let answer = Answer::of("drawn", &(search + &self.text()));
         let error = self.design.precision();
         let [least, exact, with_latency] =
             [-error, error, error + self.design.latency].map(|it| self.threshold(it));

@@ -121,3 +121,15 @@ fn a_measured_pause_is_held_against_pauses_of_a_client_and_not_of_a_server() {
         .expect(0, &["pause (6s): 3.8s left at a client, but not at a server"]);
     assert!(!text.contains("beyond the margin"), "{text}");
 }
+
+#[test]
+#[ignore = "needs the gate"]
+fn shorter_work_gets_a_warning_and_does_not_hide_a_shorter_lease() {
+    let project = guarded("lock = 'coordinator'\n[job]\nlease = '6s'\nwork = '2s'\n");
+    edit(&project, FILE, "work = '2s'", "work = '500ms'");
+    project.run("compare lock.toml --against before").expect(0, &["`job.work` was 2s, and is 500ms"]);
+    edit(&project, FILE, "lease = '6s'", "lease = '5s'");
+    project.run("compare lock.toml").expect(0, &[]);
+    project.run("compare lock.toml --against before").expect(1, &["job.lease 6s → 5s", "pause > 2.8 s now"]);
+    project.run("compare lock.toml --against before --accept-weaker").expect(0, &["Passed with"]);
+}

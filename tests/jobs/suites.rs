@@ -55,7 +55,7 @@ fn after_a_fix_the_file_no_longer_allows_the_damage() {
     let project = TempProject::new();
     project.write("s.toml", SCENARIO.replace("-belief'", "-belief', 'exclusive-effect', 'no-lost-update'"));
     project.run("run s.toml --accept").expect(0, &["may still break no-lost-update: add `--grid`"]);
-    project.run("run s.toml --grid --accept").expect(0, &["ours holds no-lost-update"]);
+    project.run("run s.toml --grid --accept").expect(0, &["ours no longer breaks no-lost-update"]);
     assert!(project.read("s.toml").contains("['exclusive-belief']"), "two holders still occur");
     edit(&project, "s.toml", "'token'", "'none'");
     project.run("run s.toml --grid").expect(1, &["no-lost-update"]);

@@ -6,5 +6,6 @@ mod figures;
 mod monitoring;
 mod one_result;
 mod pictures;
+mod pull_requests;
 mod store;
 mod suites;

@@ -19,7 +19,7 @@ fn suite(floor: &str) -> TempProject {
     project
 }
 
-fn replace(project: &TempProject, file: &str, old: &str, new: &str) {
+pub(super) fn replace(project: &TempProject, file: &str, old: &str, new: &str) {
     let text = project.read(file);
     assert!(text.contains(old), "{text}");
     project.write(file, text.replace(old, new));
@@ -29,7 +29,7 @@ fn replace(project: &TempProject, file: &str, old: &str, new: &str) {
 fn a_broken_floor_fails_until_it_is_accepted() {
     let project = suite("[floor]\n");
     project.run("run ours --accept").expect(0, &[]);
-    let accepted = project.read(CRASH);
+    let accepted = project.read(DESIGNS);
     assert!(
         ["outage = ", "wait = ", "jobs-per-second = "].iter().all(|key| accepted.contains(key)),
         "{accepted}"
@@ -136,9 +136,9 @@ fn verify_takes_settings() {
 fn the_shipped_suite_passes_and_notices_a_missing_gate() {
     let project = TempProject::new();
     for (name, text) in fencepost_catalogue::team_suite() {
-        project.write(&format!("scenarios/team/{}", name.display()), text.replace("10000", "30"));
+        project.write(&format!("scenarios/team/{}", name.display()), text);
     }
-    project.run("run team").expect(0, &["27 results as expected"]);
+    project.run("run team").expect(0, &["24 results as expected"]);
     replace(&project, "scenarios/team/designs.toml", "gate = \"if-version\"", "");
     project.run("run gc-pause").expect(1, &["gc-pause/stock"]);
 }

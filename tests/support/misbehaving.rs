@@ -20,7 +20,7 @@ pub enum Misbehaviour {
     SpinsWithGuard,
     /// Wakes its own task in an endless loop, without calling the environment.
     WakesItself,
-    /// Sends requests in an endless loop.
+    /// Sends requests in an endless loop, and hardly waits for their answers.
     Floods,
     NeverReturns,
     /// Sends a request that makes the server panic.
@@ -34,9 +34,9 @@ pub struct MisbehavingLock {
 }
 
 impl MisbehavingLock {
-    async fn ask(&self, what: &str) -> Reply<String> {
+    async fn ask(&self, what: &str, patience: Span) -> Reply<String> {
         let label = MessageLabel { ask: "acquire", answer: "acquire-reply" };
-        let deadline = self.env.mono() + Span::from_millis(100);
+        let deadline = self.env.mono() + patience;
         self.env.request(self.server, label, what.to_owned(), deadline).await
     }
 
@@ -78,11 +78,11 @@ impl Lock for MisbehavingLock {
                 .await;
             }
             Misbehaviour::Floods => loop {
-                self.ask("more").await;
+                _ = self.ask("more", Span::from_micros(1)).await;
             },
             Misbehaviour::NeverReturns => pending::<()>().await,
             Misbehaviour::BreaksServer => {
-                self.ask("panic").await;
+                self.ask("panic", Span::from_millis(100)).await;
             }
         }
         Acquired::Refused(Refusal::Held)

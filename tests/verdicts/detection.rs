@@ -315,7 +315,7 @@ fn run_beside_correct_client(how: Misbehaviour) -> Run {
             me.sleep("10ms").await;
         }
     });
-    if how == Misbehaviour::Floods { builder.set("budget.steps = 400").run() } else { builder.run() }
+    if how == Misbehaviour::Floods { builder.set("budget.steps = 40000").run() } else { builder.run() }
 }
 
 /// Removes the file and line from a panic of the misbehaving test lock.

@@ -3,10 +3,12 @@
 use fencepost_model::Span;
 use fencepost_scenario::keys::KeyType::{
     Count, DistributionPoint, Files, Flag, Least, Lock, Ppm, Settings, Table, TableByName, Text, Time, Word,
+    Words,
 };
 use fencepost_scenario::keys::quantile::{P50, P75, P90, P95, P99, P999, P9999};
 use fencepost_scenario::keys::{
-    ABSENT, ANY_TIME, HazardUnit, KeySpec, KeyType, LONGEST, MAX_PPM, REQUIRED, TableSpec, WordKind, key,
+    ABSENT, ANY_TIME, FIGURE_FLOOR, HazardUnit, KeySpec, KeyType, LONGEST, MAX_PPM, REQUIRED, TableSpec,
+    WordKind, key,
 };
 
 pub const TOP: TableSpec = TableSpec {
@@ -46,6 +48,7 @@ pub const TOP: TableSpec = TableSpec {
         ),
         key("environment", Table(&ENVIRONMENT), ABSENT, "figures from your production environment"),
         FLOOR_OF_LOCK,
+        SCENARIOS_OF_LOCK,
         key("job", Table(&JOB), ABSENT, "the numbers that `compare` also takes as options"),
         key("variant", TableByName(&JOB_VARIANT), ABSENT, "several locks for `compare`, in place of `lock`"),
     ],
@@ -69,6 +72,12 @@ const COMMIT_OF_LOCK: KeySpec =
     key("commit", Word(WordKind::Commit), "at-once", "when an owner commits its writes");
 const FLOOR_OF_LOCK: KeySpec =
     key("floor", Table(&FLOOR), ABSENT, "tolerances that a change of settings must not reduce");
+const SCENARIOS_OF_LOCK: KeySpec = key(
+    "scenario",
+    TableByName(&IN_SCENARIO),
+    ABSENT,
+    "for `run`: the lock's floors and accepted violations in each scenario that lists this file",
+);
 
 pub const JOB_VARIANT: TableSpec = TableSpec {
     name: "a variant of a job",
@@ -80,8 +89,31 @@ pub const JOB_VARIANT: TableSpec = TableSpec {
         PROVIDER_OF_LOCK,
         COMMIT_OF_LOCK,
         FLOOR_OF_LOCK,
+        SCENARIOS_OF_LOCK,
     ],
 };
+
+pub const IN_SCENARIO: TableSpec = TableSpec {
+    name: "a design in a scenario",
+    about: "The results that `run` expects of this lock in one scenario, under `scenario.NAME`.",
+    keys: &[
+        key(
+            "floor",
+            Table(&FLOOR_IN_SCENARIO),
+            "the scenario's",
+            "keys of the scenario's `[floor]` that differ here",
+        ),
+        key("may-break", Words(WordKind::Property), "none", "further properties that may break"),
+        key(
+            "accept-margin",
+            ANY_TIME,
+            "the scenario's",
+            "with `--grid --against`, a margin may shrink down to this",
+        ),
+    ],
+};
+
+pub const FLOOR_IN_SCENARIO: TableSpec = TableSpec { name: "its floors", ..FIGURE_FLOOR };
 
 /// The range of a job's times, in a file and on the command line.
 pub const JOB_TIMES: std::ops::RangeInclusive<Span> = Span::from_micros(10)..=Span::from_secs(24 * 3_600);
@@ -304,8 +336,21 @@ pub const MARGINS: TableSpec = TableSpec {
 };
 
 /// All tables of job files, in the order in which the documentation explains them.
-pub const TABLES: &[TableSpec] =
-    &[TOP, ENVIRONMENT, PAUSES, SAMPLE, CLOCK_FIGURES, FAILOVER, HOLDS, FLOOR, MARGINS, JOB, JOB_VARIANT];
+pub const TABLES: &[TableSpec] = &[
+    TOP,
+    ENVIRONMENT,
+    PAUSES,
+    SAMPLE,
+    CLOCK_FIGURES,
+    FAILOVER,
+    HOLDS,
+    FLOOR,
+    MARGINS,
+    JOB,
+    JOB_VARIANT,
+    IN_SCENARIO,
+    FLOOR_IN_SCENARIO,
+];
 
 #[cfg(test)]
 mod tests {

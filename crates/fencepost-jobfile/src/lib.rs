@@ -14,10 +14,12 @@
 //! | `source` | one value in source code |
 //! | `typed_value` | such a value as a time, a word or a number |
 //! | `loaded` | a file on disk with those values, also with the values of a second place |
+//! | `design_edits` | the results that `run --accept` writes into a file of designs |
 //! | `toml_keys` | the keys of a TOML text, with their places |
 
 #[cfg(feature = "full")]
 mod config;
+mod design_edits;
 mod gc_log;
 pub mod keys;
 mod loaded;
@@ -32,6 +34,7 @@ mod source;
 pub mod toml_keys;
 mod typed_value;
 
+pub use design_edits::DesignEdit;
 pub use gc_log::{GcLog, parse_gc_log};
 pub use loaded::{FILE, LoadedJob, PlacedLock, is_job, read_text, skimmed};
 pub use numbers::{apply_job, side_effects};
@@ -43,4 +46,4 @@ pub use pause_list::{PauseListError, PauseListOptions, parse_pause_list};
 pub use schema::schema;
 
 /// The newest value of the key `format` in a job file.
-pub const JOB_FORMAT: u32 = 6;
+pub const JOB_FORMAT: u32 = 7;

@@ -1,7 +1,7 @@
 //! Lists and changes the keys of a TOML text, whether its tables are inline or not.
 
 use fencepost_model::Span;
-use toml_edit::{Document, DocumentMut, Item, Table, TableLike, Value};
+use toml_edit::{Document, DocumentMut, InlineTable, Item, Table, TableLike, Value};
 
 pub struct Entry {
     pub path: Vec<String>,
@@ -60,6 +60,27 @@ pub fn set(document: &mut DocumentMut, path: &[String], value: Option<Value>) ->
         }
         (Some(new), None) => _ = table.insert(key, Item::Value(new)),
         (None, _) => _ = table.remove(key),
+    }
+    Some(())
+}
+
+/// Adds the missing tables of a path as dotted keys, so that they stay under the heading of their parent.
+pub fn add_dotted(document: &mut DocumentMut, path: &[String]) -> Option<()> {
+    let mut item = document.as_item_mut();
+    for key in path {
+        let (mut table, mut inline) = (Table::new(), InlineTable::new());
+        table.set_dotted(true);
+        inline.set_dotted(true);
+        let empty = if item.is_value() { toml_edit::value(inline) } else { Item::Table(table) };
+        item = item.as_table_like_mut()?.entry(key).or_insert(empty);
+    }
+    Some(())
+}
+
+/// Gives a file this format, unless it has a newer one.
+pub fn raise_format(document: &mut DocumentMut, least: i64) -> Option<()> {
+    if document.get("format").and_then(Item::as_integer) < Some(least) {
+        set(document, &["format".to_owned()], Some(least.into()))?;
     }
     Some(())
 }

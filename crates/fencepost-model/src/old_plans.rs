@@ -29,6 +29,8 @@ pub struct SimulationRules {
     pub outlasts_last_job: bool,
     /// An idle period lasts from one renewal of a holder's lock to the next.
     pub sleeps_between_renewals: bool,
+    /// Sentinels wait out each idle period of a run whose faults strike only clients.
+    pub spared_sentinels_rest: bool,
 }
 
 impl SimulationRules {
@@ -44,6 +46,7 @@ impl SimulationRules {
             skips_futile_ticks: format >= 5,
             outlasts_last_job: format >= 6,
             sleeps_between_renewals: format >= 7,
+            spared_sentinels_rest: format >= 8,
         }
     }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use std::fmt;
 
 /// The version of the serialised form of [`Plan`]. [`SimulationRules`] says how older plans run.
-pub const PLAN_FORMAT: u32 = 7;
+pub const PLAN_FORMAT: u32 = 8;
 
 impl SimulationRules {
     pub const CURRENT: SimulationRules = SimulationRules::of_format(PLAN_FORMAT);

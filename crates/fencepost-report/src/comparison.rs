@@ -3,22 +3,16 @@
 use crate::formatting::{counted, distinct, thousands};
 use crate::grid::margin;
 use crate::grid::words::some_of;
-use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, next_commands, paint};
+use crate::paint::{BAD, GOOD, HEAD, MUTED, UNCLEAR, paint};
 use crate::setting_changes::changes_in_words;
 use fencepost_job::Tolerated;
 use fencepost_sweep::Harm;
 use fencepost_sweep::store::{
     BreakLevel, ChangeKind, Comparison, FigureTrend, MarginChange, MarginTrend, PropertyChange, RowChanges,
-    StoredMargin, is_safety, quoted,
+    StoredMargin,
 };
 
-/// The maximum number of `fencepost replay` commands to suggest.
-const MAX_SUGGESTIONS: usize = 3;
-
 pub(crate) const WORSE: &str = "WORSE";
-pub(crate) const TO_ACCEPT_MARGIN: &str = "If that is intended, set `accept-margin` under `[expect]`.";
-pub(crate) const TO_ACCEPT_FIGURE: &str =
-    "If that is intended, write new floors in the same change: `--accept-weaker` with `--against` does that.";
 pub(crate) const NOTHING_IN_COMMON: &str = "nothing was compared, because the runs share no variant and seed";
 
 /// Lists the changes since an older run, for the terminal. `baseline` is the name of that run.
@@ -36,50 +30,20 @@ pub fn comparison(comparison: &Comparison, baseline: &str) -> String {
     text.extend(distinct(
         edited.map(|row| format!("   changed  {}: {}\n", row.variant, changes_in_words(&row.settings))),
     ));
-    let message = [
+    text.extend(comparison.renamed.iter().map(|(old, new)| format!("   renamed  {old} → {new}\n")));
+    let asked_again = distinct(comparison.asked_again.iter().map(|row| row.of.called.clone()));
+    let lists = [
         (&comparison.gone, "not in this run"),
         (&comparison.new, "not in that run"),
-        (&comparison.edited, "edited since"),
+        (&asked_again, "run again as the baseline had them"),
     ];
-    for (rows, word) in message.iter().filter(|(rows, _)| !rows.is_empty()) {
+    for (rows, word) in lists.iter().filter(|(rows, _)| !rows.is_empty()) {
         text += &paint(MUTED, format!("  {word}: {}\n", rows.join(", ")));
     }
-    let worse = comparison.worse().count() as u64;
-    let smaller = comparison.margins(MarginTrend::Smaller).count() as u64;
-    let slower = Vec::from_iter(comparison.figures().filter(|(_, it)| it.trend == FigureTrend::Worse));
-    if comparison.compared == 0 {
-        text += &format!("  {}\n", paint(UNCLEAR, format!("UNCLEAR: {NOTHING_IN_COMMON}")));
-    } else if comparison.changes.is_empty() && margins.is_empty() {
+    if comparison.compared > 0 && comparison.changes.is_empty() && margins.is_empty() {
         text += "  nothing got better or worse\n";
-    } else if worse == 0 && smaller > 0 {
-        text += &format!(
-            "  {}. {TO_ACCEPT_MARGIN}\n",
-            paint(BAD, format!("{} got smaller", counted(smaller, "margin")))
-        );
-    } else if worse == 0 && !slower.is_empty() {
-        let figures = paint(BAD, format!("{} got worse", counted(slower.len() as u64, "figure")));
-        text += &format!("  {figures}. {TO_ACCEPT_FIGURE}\n");
-    } else if worse == 0 && has_accepted(comparison) {
-        text += "  the scenarios accept what got worse\n";
-    } else if worse == 0 {
-        text += "  no safety property got worse\n";
-    } else {
-        let noun = if worse == 1 { "safety property" } else { "safety properties" };
-        text += &format!("  {}\n", paint(BAD, format!("{} {noun} got worse", thousands(worse))));
     }
-    text.extend(gone_rows(comparison).map(|it| format!("  {}\n", paint(UNCLEAR, format!("Warning: {it}")))));
-    let of_margins = comparison.margins(MarginTrend::Smaller).map(|(_, margin)| &margin.case);
-    let of_figures = slower.iter().filter_map(|(_, figure)| figure.case.as_ref());
-    let of_properties = comparison.worse().filter_map(|change| change.case.as_ref());
-    let cases = distinct(of_properties.chain(of_margins).chain(of_figures));
-    let cases = cases.into_iter().take(MAX_SUGGESTIONS);
-    text + &next_commands(5, cases.map(|case| format!("fencepost replay {}", quoted(case))))
-}
-
-fn has_accepted(comparison: &Comparison) -> bool {
-    comparison.changes.iter().any(|it| it.kind == ChangeKind::Accepted)
-        || comparison.margins(MarginTrend::Accepted).next().is_some()
-        || comparison.figures().any(|(_, it)| it.trend == FigureTrend::Accepted)
+    text
 }
 
 /// Names the scenario variants that only the older run has; `None` if there are none.
@@ -135,15 +99,13 @@ pub fn change_in_words(change: &PropertyChange) -> String {
             format!("{}, {} {seeds} ({counts})", level_text(before, "before"), level_text(now, "now"))
         }
         ChangeKind::Moved => counts,
-        ChangeKind::Accepted => {
-            format!("it breaks now, and the scenario was changed to accept that ({counts})")
-        }
+        ChangeKind::Accepted => format!("it breaks now, and this change accepts that ({counts})"),
     }
 }
 
 fn line(change: &PropertyChange) -> String {
     let (word, style) = match change.kind {
-        ChangeKind::Worse(..) if is_safety(&change.property) => (WORSE, BAD),
+        ChangeKind::Worse(..) if change.is_worse() => (WORSE, BAD),
         ChangeKind::Worse(..) => ("worse", BAD),
         ChangeKind::Better(..) => ("better", GOOD),
         ChangeKind::Uncovered(..) => ("new", MUTED),

@@ -320,7 +320,9 @@ pub fn standing(standing: &Standing) -> String {
 /// Says why a property could not be judged. No full stop.
 pub fn why(why: &UnclearReason) -> String {
     match why {
-        UnclearReason::TailCutShort => "the run used up its budget before its end".to_owned(),
+        UnclearReason::TailCutShort => {
+            "the run used up its budget before its end; raise `budget.steps`".to_owned()
+        }
         UnclearReason::NobodyAsked => "nobody asked for the lock at the end of the run".to_owned(),
         UnclearReason::CheckerPanicked(message) => format!("the checker panicked: {}", one_line(message)),
         UnclearReason::ProgramFailed(failure) => program_failure(failure),

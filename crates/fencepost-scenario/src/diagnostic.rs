@@ -43,7 +43,7 @@ impl Diagnostics {
     }
 
     /// Creates a list of one error that concerns the whole file, and so quotes no line of it.
-    pub(crate) fn of_file(path: &str, code: &'static str, message: String, help: &str) -> Diagnostics {
+    pub fn of_file(path: &str, code: &'static str, message: String, help: &str) -> Diagnostics {
         Diagnostics::one(
             path,
             "",

@@ -21,6 +21,10 @@ pub struct Expectations {
     pub sometimes: Vec<String>,
     /// The size down to which a margin may shrink since an earlier run; `None` if it may not shrink.
     pub accepted_margin: Option<Span>,
+    /// The same for single designs.
+    own_accepted_margins: BTreeMap<String, Span>,
+    /// By variant: the properties that only a `may-break` for all variants allows.
+    allowed_for_all: BTreeMap<String, Vec<&'static str>>,
     /// Whether a variant may pass without a finished job. `--ask` sets it.
     #[doc(hidden)]
     pub allows_no_job: bool,
@@ -40,6 +44,29 @@ impl Expectations {
             map.get(variant).is_some_and(|properties| properties.contains(&property))
         };
         names(&self.broken) || names(&self.may_break)
+    }
+
+    /// The properties that the variant may violate only because all variants may.
+    pub fn allowed_for_all(&self, variant: &str) -> &[&'static str] {
+        self.allowed_for_all.get(variant).map_or(&[], Vec::as_slice)
+    }
+
+    pub fn accepted_margin_of(&self, variant: &str) -> Option<Span> {
+        self.own_accepted_margins.get(variant).copied().or(self.accepted_margin)
+    }
+
+    pub(crate) fn add_for(
+        &mut self,
+        variant: &str,
+        may_break: &[&'static str],
+        accepted_margin: Option<Span>,
+    ) {
+        let new = Vec::from_iter(may_break.iter().filter(|property| !self.may_violate(variant, property)));
+        self.may_break.entry(variant.to_owned()).or_default().extend(new);
+        if let Some(for_all) = self.allowed_for_all.get_mut(variant) {
+            for_all.retain(|property| !may_break.contains(property));
+        }
+        self.own_accepted_margins.extend(accepted_margin.map(|size| (variant.to_owned(), size)));
     }
 
     /// Whether a broken promise of this variant counts like a violation outside its claims.
@@ -108,6 +135,9 @@ pub(crate) fn expect(
     reader.expect.sometimes = reader.sometimes(&section);
     reader.expect.broken = reader.by_variant(&section, "broken");
     reader.expect.may_break = reader.by_variant(&section, "may-break");
+    if section.get("may-break").is_some_and(|value| value.get_ref().is_array()) {
+        reader.expect.allowed_for_all = reader.expect.may_break.clone();
+    }
     reader.expect
 }
 

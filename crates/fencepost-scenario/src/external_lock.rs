@@ -105,11 +105,18 @@ impl Scenario {
         self.expect.broken.insert(variant.name.clone(), must);
         let floors = external.like.as_ref().and_then(|like| self.floors.by_variant.get(like)).cloned();
         self.floors.by_variant.extend(floors.map(|floors| (variant.name.clone(), floors)));
-        let model = external.like.as_ref().unwrap_or(&self.variants[0].name);
-        for only in self.draft.faults.iter_mut().filter_map(|fault| fault.only.as_mut()) {
-            only.extend(only.contains(model).then(|| variant.name.clone()));
-        }
+        let (name, index) = (variant.name.clone(), self.variants.len());
         self.variants.push(variant);
+        if self.targets.is_some() {
+            let text = self.text.clone();
+            let file = toml_text::document(&self.path, &text, &toml_text::SCENARIO)?;
+            self.scale_to_lease(index, file.get_ref(), vocabulary)?;
+        }
+        let model = external.like.as_ref().unwrap_or(&self.variants[0].name);
+        let own_faults = self.draft.own_times.get_mut(&name).into_iter().flat_map(|(_, faults)| faults);
+        for only in self.draft.faults.iter_mut().chain(own_faults).filter_map(|fault| fault.only.as_mut()) {
+            only.extend(only.contains(model).then(|| name.clone()));
+        }
         Ok(self)
     }
 

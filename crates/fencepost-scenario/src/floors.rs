@@ -48,12 +48,22 @@ impl Floors {
         self.shared.as_ref().is_some_and(BTreeMap::is_empty)
     }
 
+    /// Whether the table `[floor]` has this figure.
+    pub fn is_shared(&self, figure: Figure) -> bool {
+        self.shared.as_ref().is_some_and(|floors| floors.contains_key(&figure))
+    }
+
+    /// Whether a table of this variant alone has this figure.
+    pub fn is_own(&self, variant: &str, figure: Figure) -> bool {
+        self.by_variant.get(variant).is_some_and(|floors| floors.contains_key(&figure))
+    }
+
     pub fn has_table_for(&self, variant: &str) -> bool {
-        self.by_variant.contains_key(variant)
+        self.by_variant.get(variant).is_some_and(|floors| !floors.is_empty())
     }
 }
 
-fn table(section: &Section<'_>, errors: &mut Diagnostics) -> FigureFloors {
+pub(crate) fn table(section: &Section<'_>, errors: &mut Diagnostics) -> FigureFloors {
     let floor = |figure: Figure| {
         let key = figure.word();
         let limit = if figure.is_time() { section.span(key, errors)?.0 } else { rate(section, key, errors)? };

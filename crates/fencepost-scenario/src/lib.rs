@@ -28,6 +28,7 @@ mod adjust;
 mod chosen_preset;
 mod clients;
 mod cure;
+mod design;
 mod diagnostic;
 mod distribution;
 mod document;
@@ -47,6 +48,7 @@ mod fixed_values;
 mod floors;
 mod job;
 pub mod keys;
+mod leases;
 mod limits;
 mod named_lock;
 mod old_files;
@@ -54,6 +56,7 @@ mod operations;
 mod parse;
 pub mod preset;
 pub mod quantiles;
+mod question;
 mod random;
 pub mod read;
 mod reduce;
@@ -84,6 +87,7 @@ pub use accept::{ExpectationChange, NewExpectation, accept};
 pub use adjust::Adjustment;
 pub use chosen_preset::ChosenPreset;
 pub use cure::{Cure, FENCED};
+pub use design::{DesignExpectations, DesignsFile, WrittenDesign, WrittenValue};
 pub use diagnostic::{Diagnostic, Diagnostics};
 pub use draw::PlanSeries;
 pub use expect::Expectations;
@@ -95,6 +99,7 @@ pub use floors::{FigureFloor, FigureFloors, Floors};
 pub use job::{JOB_WORKLOADS, Job, Mistake};
 pub use named_lock::own_name;
 pub use parse::parse;
+pub use question::Question;
 pub use scenario::Scenario;
 pub use schema::{schema, schema_document};
 pub use search::ClaimLimits;
@@ -108,7 +113,7 @@ use fencepost_model::{Descriptor, LockKind, Preset, Settings, UnusedSettings, Un
 use std::collections::BTreeMap;
 
 /// The newest value of the key `format` in a scenario file.
-pub const SCENARIO_FORMAT: u32 = 9;
+pub const SCENARIO_FORMAT: u32 = 10;
 
 /// The locks, workloads, presets and properties that a scenario file may name.
 #[derive(Clone, Default)]

@@ -14,6 +14,7 @@ impl Scenario {
             4 if self.repeats_one_run() => SimulationRules::of_format(3),
             5 if self.repeats_one_run() => SimulationRules::of_format(4),
             6..=8 if self.repeats_one_run() => SimulationRules::of_format(6),
+            9 if self.repeats_one_run() => SimulationRules::of_format(7),
             _ => SimulationRules::CURRENT,
         }
     }
@@ -25,6 +26,7 @@ impl Scenario {
             3 => 4,
             4 => 5,
             5 | 6 => 8,
+            7 => 9,
             _ => SCENARIO_FORMAT,
         }
     }

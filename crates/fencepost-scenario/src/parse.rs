@@ -9,9 +9,10 @@ use crate::section::Section;
 use crate::target::Targets;
 use crate::unused;
 use crate::{
-    Diagnostics, Floors, Scenario, Vocabulary, expect, faults, fixed_values, keys, toml_text, variants,
-    workload, world,
+    Diagnostics, Floors, Scenario, Variant, Vocabulary, expect, faults, fixed_values, keys, leases,
+    toml_text, variants, workload, world,
 };
+use std::sync::Arc;
 
 /// Reads a scenario file. `id` is the name of the file without its extension, `path` is its name in
 /// messages, and `text` is its content.
@@ -21,12 +22,16 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     let document = toml_text::document(path, text, &toml_text::SCENARIO)?;
     let mut errors = Diagnostics::none(path, text);
     let found = &mut errors;
-    let top = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
-    let stated_format = top.count("format", found);
+    let written = Section::open(&keys::TOP, document.get_ref(), 0..0, found);
+    let stated_format = written.count("format", found);
     let format = stated_format.unwrap_or(1);
-    world::refuse_follows(&top, found);
+    world::refuse_follows(&written, found);
+    let mut variants = variants::variants(&written, vocabulary, found);
+    // The times of the file as a whole are those for its longest lease.
+    let longest_lease = || variants.valid.iter().filter_map(Variant::lease).max();
+    let timed = leases::are_used(written.table).then(|| leases::resolved(written.table, longest_lease()));
+    let top = Section { table: timed.as_ref().unwrap_or(written.table), ..written };
     let header = world::top(&top, found);
-    let mut variants = variants::variants(&top, vocabulary, found);
     let floors = Floors::read(&top, &variants.valid, found);
     let section = top.section("clients", found);
     let largest_crowd = section.as_ref().and_then(|section| section.count("crowds-up-to", found));
@@ -39,12 +44,12 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
     workload::of_variants(&top, &mut variants.valid, &workload, vocabulary, found);
     workload::check_transport(&top, &variants.valid, workload.datagrams, found);
     let budget = world::budget(top.section("budget", found), found);
-    let search = world::search(top.section("search", found), found);
+    let kinds = faults::kinds(&top);
+    let search = world::search(top.section("search", found), &kinds, found);
     let faults = faults::faults(&top, header.length, &targets, workload.datagrams, found);
     let of_file = (header.length, &faults[..]);
     let own_times = faults::of_variants(&top, &variants.valid, of_file, &targets, workload.datagrams, found);
     let section = top.section("expect", found);
-    let kinds = faults::kinds(&top);
     let mut expect = expect::expect(section, vocabulary, &variants, &kinds, header.within.is_some(), found);
     old_files::convert_expectations(&mut expect, stated_format, &variants.valid);
     if let Some(within) = &header.within {
@@ -73,6 +78,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
         search,
         digest: digest_of(text),
         follows: None,
+        designs: None,
+        targets: timed.is_some().then(|| Arc::new(targets)),
         draft: Draft {
             clients,
             network,
@@ -92,6 +99,8 @@ pub fn parse(id: &str, path: &str, text: &str, vocabulary: &Vocabulary) -> Resul
         run_key_lines: RunKeyLines::of(file),
         text: text.to_owned(),
     };
+    (0..scenario.variants.len())
+        .try_for_each(|index| scenario.scale_to_lease(index, file.table, vocabulary))?;
     unused::mark(&mut scenario, file, &variants.listed, vocabulary);
     Ok(scenario)
 }

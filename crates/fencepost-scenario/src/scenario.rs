@@ -4,10 +4,12 @@ use crate::SearchSettings;
 use crate::clients::Clients;
 use crate::document::RunKeyLines;
 use crate::draft::Draft;
+use crate::target::Targets;
 use crate::target_spec::TargetSpec;
-use crate::{Expectations, Figure, Floors, Variant};
+use crate::{DesignsFile, Expectations, Figure, Floors, Variant};
 use fencepost_model::{Digest, Span, UseCase};
 use std::hash::Hasher;
+use std::sync::Arc;
 
 /// A parsed scenario file. It lists lock variants, and yields the plan of one run for each variant and seed.
 #[derive(Clone)]
@@ -39,6 +41,10 @@ pub struct Scenario {
     pub digest: u64,
     /// The value of the key `follows`; `None` if the file has none. The text has that variant written out.
     pub follows: Option<String>,
+    /// `None` unless `lock-list` names a file.
+    pub designs: Option<Arc<DesignsFile>>,
+    /// The targets with which the faults are read again for each lease; `None` if no time is written in leases.
+    pub(crate) targets: Option<Arc<Targets>>,
     pub(crate) draft: Draft,
     /// The number of variants that the file names; the remaining ones are external locks.
     pub(crate) own_variant_count: usize,

@@ -178,8 +178,8 @@ fn values() -> Vec<(String, Value)> {
     let time = |sign: &str| {
         json!({
             "type": "string",
-            "pattern": format!("^ *{sign}({TIME})$"),
-            "description": "a number with a unit, such as 150ms, 2s or 1m 30s",
+            "pattern": format!("^ *{sign}({TIME}|[0-9]+(\\.[0-9]+)? leases?)$"),
+            "description": "a number with a unit, such as 150ms, 2s or 1m 30s; in faults and workloads also 1.5 leases",
         })
     };
     let rate = json!({

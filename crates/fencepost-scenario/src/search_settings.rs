@@ -1,5 +1,10 @@
 //! The settings of the search for margins.
 
+use fencepost_model::FaultKind;
+
+/// The kinds of fault that the search can measure beside a partition.
+pub(crate) const SECOND_FAULTS: [&str; 3] = ["pause", "jump", "drift"];
+
 /// The largest value of [`SearchSettings::effort`].
 pub const MOST_EFFORT: u64 = 100;
 
@@ -11,4 +16,6 @@ pub struct SearchSettings {
     pub effort: u64,
     /// Chooses the random values of the search.
     pub seed: u64,
+    /// The only kind of fault that gets a margin, beside a partition; `None` if all kinds are alike.
+    pub measured: Option<FaultKind>,
 }

@@ -1,10 +1,12 @@
 //! Reads the top-level keys and the sections for network, disks, clocks and budget.
 
 use crate::keys::TableSpec;
-use crate::section::{Section, wrong_type};
+use crate::search_settings::SECOND_FAULTS;
+use crate::section::{Section, Word, wrong_type};
 use crate::target::Targets;
 use crate::{Diagnostics, SearchSettings, keys};
-use fencepost_model::{Budget, DiskPlan, Distribution, Link, MachineDisk, NetworkPlan, Span};
+use fencepost_model::{Budget, DiskPlan, Distribution, FaultKind, Link, MachineDisk, NetworkPlan, Span};
+use std::collections::BTreeSet;
 use std::ops::Range;
 
 pub(crate) fn network(
@@ -85,12 +87,27 @@ pub(crate) fn budget(section: Option<Section<'_>>, errors: &mut Diagnostics) -> 
     budget
 }
 
-pub(crate) fn search(section: Option<Section<'_>>, errors: &mut Diagnostics) -> SearchSettings {
-    let mut search = SearchSettings { effort: 1, seed: 0 };
+/// `kinds` are those of the file's faults.
+pub(crate) fn search(
+    section: Option<Section<'_>>,
+    kinds: &[&str],
+    errors: &mut Diagnostics,
+) -> SearchSettings {
+    let mut search = SearchSettings { effort: 1, seed: 0, measured: None };
     let Some(section) = section else { return search };
     set(&mut search.effort, section.count("effort", errors));
     set(&mut search.seed, section.count("seed", errors));
+    search.measured = section.word("measures", errors).and_then(|word| second_fault(&word, kinds, errors));
     search
+}
+
+fn second_fault(word: &Word<'_>, kinds: &[&str], errors: &mut Diagnostics) -> Option<FaultKind> {
+    let kind = word.among(&SECOND_FAULTS, "unknown-fault", "the search can measure", errors)?;
+    if BTreeSet::from_iter(kinds.iter().copied()) != BTreeSet::from([FaultKind::Partition.word(), kind]) {
+        let message = format!("`measures` needs a `partition`, a `{kind}`, and no other kind of fault");
+        errors.add("no-pair", word.span.clone(), message, "the file has other faults", "remove this key");
+    }
+    FaultKind::of(kind)
 }
 
 /// Reports a `follows` that is still in the text, because this crate cannot open the other file.
@@ -128,7 +145,7 @@ pub(crate) fn top(section: &Section<'_>, errors: &mut Diagnostics) -> Top {
         errors.add("empty-title", title.span.clone(), "the title is empty", "nothing", "say what happens");
     }
     let seeds_max = section.count("seeds-max", errors);
-    let text = |word: crate::section::Word<'_>| word.text.to_owned();
+    let text = |word: Word<'_>| word.text.to_owned();
     let minute = Span::from_secs(60);
     Top {
         title: title.map(text).unwrap_or_default(),

@@ -150,7 +150,7 @@ fn run_at(
     }
     let tasks = world.close();
     let mut result = conclude(&mut shared.state.borrow_mut(), end?);
-    if shared.state.borrow().is_too_long() {
+    if shared.state.borrow().budget.is_cut_short {
         make_unclear(&mut result.judgement, &UnclearReason::TailCutShort);
     }
     let has_waited =

@@ -98,6 +98,12 @@ impl<'a> OutputFolder<'a> {
         self.path(name).is_file() && self.entries().iter().any(|it| it.file == name && self.is_unchanged(it))
     }
 
+    /// Whether somebody has changed this file since fencepost wrote it.
+    pub fn was_edited(self, name: &str) -> bool {
+        let is_listed = self.entries().iter().any(|it| it.file == Path::new(name));
+        is_listed && self.path(name).is_file() && !self.owns(name)
+    }
+
     /// Enters a file in the manifest, and creates its folder. The caller must know that the name is its own to use.
     pub fn list(self, name: impl AsRef<Path>, content: Option<&[u8]>) -> Result<(), Refused> {
         let entry = Entry { file: name.as_ref().to_owned(), digest: content.map(digest) };

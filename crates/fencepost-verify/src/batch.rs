@@ -1,12 +1,14 @@
 //! Runs one batch: as many worlds as fit into a fixed number of steps.
 
+use crate::cause::is_flood;
 use crate::finished_run::FinishedRun;
 use crate::situation::Situation;
 use crate::tally::Tally;
 use crate::verifier::Verifier;
 use crate::world::{Dice, FIRST_SLOW_STEP, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind, with_slow_step};
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
-use fencepost_model::{EndOfRun, Plan, Span, StopFlag};
+use fencepost_model::property_name::WELL_BEHAVED;
+use fencepost_model::{EndOfRun, Plan, StopFlag};
 use fencepost_sim::{INTERRUPTED, RunResult};
 use fencepost_sweep::{MAX_RECORDED_STEPS, StandingKind, record_if_short, run_guarded};
 use std::collections::BTreeSet;
@@ -27,9 +29,7 @@ const MAX_SEEDS: u64 = 4;
 /// Longer runs are recorded one at a time, so that threads do not multiply their memory.
 const SHORT_RUN: u64 = MAX_RECORDED_STEPS / 10;
 static LONG_RECORDING: Mutex<()> = Mutex::new(());
-/// A run that uses up its budget is the lock's fault only if its last steps are closer together than this. Otherwise
-/// the world was too long.
-const FLOOD_INTERVAL: Span = Span::from_micros(10);
+/// The budget with which a run that looks like a flood is repeated.
 const FLOOD_STEPS: u64 = 5_000_000;
 
 pub(crate) struct Batch<'a> {
@@ -137,14 +137,12 @@ impl Batch<'_> {
     ) -> Result<u64, String> {
         let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
         let mut run = self.verifier.run(&plan, subject.is_real())?;
-        let mut floods = self.floods(&plan, &run)?;
-        if floods {
+        if floods(&run) {
             // A burst of work looks the same at first, but ends.
             Arc::make_mut(&mut plan).budget.steps = plan.budget.steps.max(FLOOD_STEPS);
             run = self.verifier.run(&plan, subject.is_real())?;
-            floods = self.floods(&plan, &run)?;
         }
-        let is_cut_short = run.end == EndOfRun::OutOfBudget && !floods;
+        let is_cut_short = run.end == EndOfRun::OutOfBudget && !floods(&run);
         let could_blame =
             FinishedRun { subject, world, claims: target.claims(), plan: &plan, result: &run, is_cut_short }
                 .add_to(&mut self.tally)?;
@@ -172,16 +170,8 @@ impl Batch<'_> {
         self.tally.coverage.reached.extend(reached);
         Ok(run.steps)
     }
+}
 
-    /// Whether the run used up its budget, and time had nearly stopped in its second half.
-    fn floods(&mut self, plan: &Plan, run: &RunResult) -> Result<bool, String> {
-        if run.end == EndOfRun::Complete {
-            return Ok(false);
-        }
-        let mut half = plan.clone();
-        half.budget.steps = run.steps / 2;
-        self.tally.steps += half.budget.steps;
-        let middle = run_guarded(self.verifier.catalogue, &half, self.verifier.runtime, false)?.ended_at;
-        Ok(run.ended_at.since(middle) < FLOOD_INTERVAL.saturating_mul(half.budget.steps))
-    }
+fn floods(run: &RunResult) -> bool {
+    run.judgement.of(WELL_BEHAVED).is_some_and(|verdict| verdict.violations().iter().any(is_flood))
 }

@@ -126,8 +126,10 @@ impl FinishedRun<'_> {
                 if !tally.coverage.promises.contains(property) && self.is_promised(property) {
                     tally.coverage.promises.insert(property.to_owned());
                 }
-                let counted = verdict.violations().iter().filter(|it| !(self.is_cut_short && is_flood(it)));
-                counted.for_each(|violation| self.add_violation(property, violation, tally));
+                verdict
+                    .violations()
+                    .iter()
+                    .for_each(|violation| self.add_violation(property, violation, tally));
             }
         }
         Ok(())

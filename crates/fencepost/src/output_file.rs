@@ -53,6 +53,10 @@ pub(crate) fn save_page(
         (None, Some(folder)) => {
             let path = folder.join(PAGE);
             check_replaceable(OutputKind::Page, &path)?;
+            if OutputFolder::at(folder).was_edited(PAGE) {
+                let message = format!("`{}` has been edited since fencepost wrote it", path.display());
+                return Err(Refused::bad(message, "name another file with `--out`, or move that one"));
+            }
             let page = page()?;
             OutputFolder::at(folder).list(PAGE, Some(page.as_bytes()))?;
             save_and_say(label, OutputKind::Page, &path, &page)

@@ -1,13 +1,20 @@
 //! Shows progress on standard error, which keeps it out of the results on standard output.
 
+use crate::output::print_stderr;
 use crate::stopwatch::Stopwatch;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use std::sync::Mutex;
 use std::time::Duration;
+
+/// The time between two lines of progress in a log.
+const LOG_INTERVAL: Duration = Duration::from_secs(5);
 
 /// A progress bar. It is hidden if standard error is not a terminal.
 pub(crate) struct Progress {
     bar: ProgressBar,
     watch: Stopwatch,
+    /// The time at which the next line is due; `None` unless lines take the place of the bar.
+    next_line: Option<Mutex<Duration>>,
 }
 
 impl Progress {
@@ -44,12 +51,25 @@ impl Progress {
         let target = if is_shown { ProgressDrawTarget::stderr() } else { ProgressDrawTarget::hidden() };
         let bar = ProgressBar::with_draw_target(None, target).with_prefix(noun);
         bar.set_style(ProgressStyle::with_template(template).expect("the template is valid"));
-        Progress { bar, watch: Stopwatch::start() }
+        Progress { bar, watch: Stopwatch::start(), next_line: None }
+    }
+
+    /// Like [`counting`](Progress::counting), but a log or a pipe gets a line now and then.
+    pub fn with_lines(noun: &'static str, is_shown: bool) -> Progress {
+        let progress = Progress::counting(noun, is_shown);
+        let next_line = (is_shown && !progress.is_visible()).then(|| Mutex::new(LOG_INTERVAL));
+        Progress { next_line, ..progress }
     }
 
     pub fn set_position(&self, done: u64, of: u64) {
         self.bar.set_length(of);
         self.bar.set_position(done);
+        let Some(next_line) = &self.next_line else { return };
+        let mut due = next_line.lock().expect("printing does not panic");
+        if self.watch.elapsed() >= *due && done < of {
+            *due = self.watch.elapsed() + LOG_INTERVAL;
+            print_stderr(&format!("{done} of {of} {} done\n", self.bar.prefix()));
+        }
     }
 
     /// Like [`set_position`](Progress::set_position), for a bar that counts one thing after another.

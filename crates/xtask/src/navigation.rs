@@ -6,7 +6,7 @@ use std::fs;
 use std::io;
 use std::path::{Path, PathBuf};
 
-use maud::{PreEscaped, html};
+use maud::{Html, html};
 
 /// The folder of each report, and its name in the navigation.
 const REPORTS: [(&str, &str); 5] = [
@@ -43,7 +43,7 @@ fn with_links(page: &str, report: &str, path: &Path) -> io::Result<String> {
     let body = body.strip_prefix(START).and_then(|rest| rest.split_once(END)).map_or(body, |(_, rest)| rest);
     let navigation = html! {
         nav #reports aria-label="The reports of fencepost" {
-            style { (PreEscaped(STYLE)) }
+            style { (Html::from_already_escaped_const(STYLE)) }
             @for (folder, name) in REPORTS {
                 a href={ (way_between(report, folder)) "index.html" } aria-current=[(folder == report && !is_further).then_some("true")] { (name) }
                 @if (folder, report) == ("gallery", "gallery") {

@@ -70,5 +70,5 @@ fn reports_on_a_stopped_run_say_what_is_missing() {
     let verdict = ci::RunVerdict::of(&rows, &[], &summary, None);
     let junit = verdict.junit();
     assert!(junit.contains("errors=\"2\"") && junit.contains("4 of 4 runs are missing"), "{junit}");
-    assert!(verdict.job_summary("").contains("8 of 8 runs are missing"));
+    assert!(verdict.job_summary("", "").contains("8 of 8 runs are missing"));
 }

@@ -1,7 +1,7 @@
 //! Groups the scenarios of a grid by their faults, as the short table does.
 
 use super::{Cell, Column, Doubt, GridLock, GridTable, Harm};
-use crate::tolerance::{LOST_REPLY_SCENARIO, measured_beside_partition};
+use crate::tolerance::LOST_REPLY_SCENARIO;
 use fencepost_model::{FaultImpact, FaultKind};
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeSet;
@@ -51,11 +51,10 @@ impl FaultFamily {
             "job-refused" => Some(FaultFamily::Refused),
             LOST_REPLY_SCENARIO => Some(FaultFamily::LostReply),
             "job-keeps-lock-cut" | "job-keeps-lock-refused" => Some(FaultFamily::KeptLock),
-            _ => measured_beside_partition(id).map(|kind| match kind {
-                FaultKind::Jump => FaultFamily::JumpInPartition,
-                FaultKind::Drift => FaultFamily::DriftInPartition,
-                _ => FaultFamily::PauseInPartition,
-            }),
+            "job-cut-pause" => Some(FaultFamily::PauseInPartition),
+            "job-cut-jump" => Some(FaultFamily::JumpInPartition),
+            "job-cut-drift" => Some(FaultFamily::DriftInPartition),
+            _ => None,
         }
     }
 
@@ -130,7 +129,7 @@ pub(super) fn is_on_request(scenario: &str) -> bool {
 impl Column {
     /// Whether it measures a fault beside a partition.
     pub fn is_pair(&self) -> bool {
-        measured_beside_partition(&self.scenario.id).is_some()
+        FaultFamily::of_job_scenario(&self.scenario.id).is_some_and(FaultFamily::is_pair)
     }
 
     /// Whether this scenario counts for the longest outage of a lock. In a suite, every fault does. A job's scenarios keep

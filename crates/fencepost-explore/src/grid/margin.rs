@@ -1,7 +1,7 @@
 //! Converts the search's answer for a cell to its stored form.
 
 use crate::search::{FoundViolation, SearchTarget};
-use crate::tolerance::{Limit, measured_beside_partition, noise, size_of};
+use crate::tolerance::{Limit, noise, size_of};
 use fencepost_model::{Plan, SettingValue, Standing, Verdict};
 use fencepost_sweep::store::{OtherFault, StoredMargin};
 use std::sync::Arc;
@@ -17,7 +17,7 @@ pub(super) fn stored_margin(
     // The search shortens a run when it takes a fault away. `found` has kept its length, so it may need fewer faults.
     let needed = || found.plan.faults.iter().map(|fault| fault.what.kind());
     // No size of the measured fault is safe if the partition does the harm alone.
-    let measured = measured_beside_partition(&target.scenario.id).filter(|_| needed().next().is_some());
+    let measured = target.scenario.search.measured.filter(|_| needed().next().is_some());
     let kind = measured.or(needed().find(|kind| Some(*kind) == limit.kind)).or(needed().next());
     margin.fault = kind.map(|kind| kind.word().to_owned());
     margin.times = needed().filter(|other| Some(*other) == kind).count() as u64;

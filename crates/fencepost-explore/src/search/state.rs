@@ -11,7 +11,7 @@ use std::{fs, io};
 
 /// Formats 1 and 2 have `what` instead of `search`. Format 1 also lacks `first-crash` and `unclear`.
 /// Up to format 3, the plans have format 1. From format 6 on, their format is at most two below that of the file.
-const FORMAT: u32 = 9;
+const FORMAT: u32 = 10;
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]

@@ -15,6 +15,8 @@ pub(super) struct Causes<'a> {
     pub row: &'a JobRow,
     pub lock: &'a GuardedLock,
     pub placed: PlacedLock<'a>,
+    /// The changes that `row` lacks, because the baseline's values decide.
+    pub taken_back: &'a [SettingChange],
 }
 
 impl Causes<'_> {
@@ -73,7 +75,8 @@ impl Causes<'_> {
     }
 
     fn reverted(&self, change: &SettingChange) -> Option<JobRow> {
-        crate::file_rows::reverted(self.placed, change, &self.job.what_if.catalogue.vocabulary())
+        let changes = [self.taken_back, std::slice::from_ref(change)].concat();
+        crate::file_rows::reverted(self.placed, &changes, &self.job.what_if.catalogue.vocabulary())
     }
 
     fn restoring_lease(&self, row: &JobRow, losses: &[Loss]) -> Option<Span> {

@@ -71,7 +71,7 @@ fn lines(lock: &Variant, vocabulary: &Vocabulary) -> String {
 /// `text` with the floors of these limits. `job` was read from it.
 pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: Accept) -> Option<String> {
     let mut document: DocumentMut = text.parse().ok()?;
-    raise_format(&mut document, FORMAT_OF_FLOORS)?;
+    toml_keys::raise_format(&mut document, FORMAT_OF_FLOORS)?;
     let rows = Vec::from_iter(job.placed_locks().into_iter().zip(limits));
     for (placed, _) in rows.iter().filter(|(placed, _)| placed.overridden.is_none()) {
         // The rows of one lock share its floors, so the weakest sets them.
@@ -113,17 +113,10 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
             if is_wanted && !job.origins.contains_key(&path) {
                 toml_keys::set(&mut document, &path, Some(floor.to_string().into()))?;
                 if column.faults.is_pair() {
-                    raise_format(&mut document, FORMAT_OF_PAIRS)?;
+                    toml_keys::raise_format(&mut document, FORMAT_OF_PAIRS)?;
                 }
             }
         }
     }
     Some(document.to_string())
-}
-
-fn raise_format(document: &mut DocumentMut, least: i64) -> Option<()> {
-    if document.get("format").and_then(|it| it.as_integer()) < Some(least) {
-        toml_keys::set(document, &["format".to_owned()], Some(least.into()))?;
-    }
-    Some(())
 }

@@ -77,6 +77,9 @@ impl JobScenario {
             job.clients = job.clients.or(Some(2));
         }
         let mut file = ScenarioWriter::new(self.meaning(), SEEDS, &job, schedule(&rows[0]));
+        if let Some(kind) = self.second_fault() {
+            file.set_in("search", keys! { "measures": kind });
+        }
         let longest = rows.iter().map(|row| schedule(row).length).max().unwrap_or_default();
         let steps = longest.as_millis().saturating_mul(STEPS_PER_MILLISECOND);
         if steps > Budget::default().steps {
@@ -119,7 +122,17 @@ impl JobScenario {
     }
 
     fn is_pair(self) -> bool {
-        matches!(self, JobScenario::CutAndPause | JobScenario::CutAndJump | JobScenario::CutAndDrift)
+        self.second_fault().is_some()
+    }
+
+    /// The kind of fault that it measures beside a partition.
+    fn second_fault(self) -> Option<&'static str> {
+        match self {
+            JobScenario::CutAndPause => Some("pause"),
+            JobScenario::CutAndJump => Some("jump"),
+            JobScenario::CutAndDrift => Some("drift"),
+            _ => None,
+        }
     }
 
     fn refuses(self) -> bool {

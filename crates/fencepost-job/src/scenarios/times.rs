@@ -7,7 +7,7 @@ use fencepost_model::Span;
 use fencepost_scenario::{Job, Variant};
 
 /// The longest time that a message travels, unless the job says otherwise.
-pub(super) const USUAL_LATENCY: Span = Span::from_millis(20);
+pub(crate) const USUAL_LATENCY: Span = Span::from_millis(20);
 /// Faults last at least this long, so that they outlast elections and failovers whatever the lease is.
 pub(super) const LEAST_FAULT: Span = Span::from_secs(8);
 /// Beyond this lease, the random runs skip idle time too.

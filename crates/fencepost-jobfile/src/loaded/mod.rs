@@ -1,5 +1,6 @@
 //! A job file on disk, with the values that it takes from the application's own configuration.
 
+mod designs;
 mod overrides;
 
 pub use overrides::PlacedLock;

@@ -2,7 +2,7 @@
 
 use super::{Environment, RequiredTolerance};
 use fencepost_model::{SettingValue, Span};
-use fencepost_scenario::{Job, Variant};
+use fencepost_scenario::{DesignExpectations, Job, Variant};
 use std::collections::BTreeMap;
 
 #[derive(Clone)]
@@ -42,7 +42,8 @@ pub struct JobLock {
     pub longest_outage: Option<Span>,
     /// The option or setting that gives the store a replica because the file states `failover.lag`.
     pub implied: Option<(&'static str, SettingValue)>,
-    pub text: String,
+    /// By the name of a scenario: its expectations of this lock.
+    pub scenarios: BTreeMap<String, DesignExpectations>,
     /// The 1-based line of each key, by its dotted path: see [`JobLock::line_of`].
     pub lines: BTreeMap<String, usize>,
 }

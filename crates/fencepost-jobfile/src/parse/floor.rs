@@ -1,5 +1,6 @@
 //! Reads `[floor]`: the tolerances that the lock must keep when its settings are changed.
 
+use crate::keys;
 use fencepost_model::{Hazard, Quantity};
 use fencepost_scenario::keys::{HazardUnit, KeyType};
 use fencepost_scenario::section::{Section, Value, in_file_order};
@@ -54,27 +55,29 @@ pub(super) fn least(
         HazardUnit::Ppm if !is_word => {
             Quantity::Ppm(read::ppm(key, value, takes.ppms(), errors)?.unsigned_abs())
         }
-        _ => return no_floor(key, takes, measure, value, errors),
+        _ => return no_floor(section, key, measure, value, errors),
     };
     Some(LeastTolerance::UpTo(amount))
 }
 
 fn no_floor(
+    section: &Section<'_>,
     key: &str,
-    takes: KeyType,
     measure: HazardUnit,
     value: &Value<'_>,
     errors: &mut Diagnostics,
 ) -> Option<LeastTolerance> {
-    let text = value.get_ref().as_str();
+    let (text, takes) = (value.get_ref().as_str(), section.takes(key));
+    let any_size = if section.kind.name == keys::MARGINS.name { SAFE } else { HOLD };
+    let wanted = takes.to_string().replace(HOLD, any_size);
     let shown = text.map_or("this".to_owned(), words::quote);
-    let label = match text.and_then(|text| words::nearest(text, [HOLD, SAFE])) {
+    let label = match text.and_then(|text| words::nearest(&text.to_lowercase(), [HOLD, SAFE])) {
         Some(near) => format!("did you mean `{near}`?"),
-        None => format!("not {takes}"),
+        None => format!("not {wanted}"),
     };
     let help = match measure {
         HazardUnit::Whole => format!("write \"{HOLD}\": there is no more or less of it"),
-        _ => format!("write {takes}, such as {} or \"{HOLD}\"", takes.written()),
+        _ => format!("write {wanted}, such as {} or \"{any_size}\"", takes.written()),
     };
     errors.add("bad-floor", value.span(), format!("{shown} is not a valid floor for `{key}`"), label, help);
     None

@@ -16,7 +16,9 @@ use fencepost_model::{Quantity, Span};
 use fencepost_scenario::keys::{self as scenario_keys, TableSpec};
 use fencepost_scenario::section::{Section, in_file_order, table_of};
 use fencepost_scenario::toml_text::{self, FileKind};
-use fencepost_scenario::{Diagnostics, Job, Mistake, Vocabulary, unused, variants, words};
+use fencepost_scenario::{
+    DesignExpectations, Diagnostics, Job, Mistake, Vocabulary, unused, variants, words,
+};
 use sample::Logs;
 use std::collections::BTreeMap;
 use toml::de::DeTable;
@@ -168,6 +170,7 @@ fn lock(
     let floor = floors.as_ref().map(|it| floor::floor(it, errors)).unwrap_or_default();
     let margins = floors.as_ref().map(|it| margins(it, errors)).unwrap_or_default();
     let longest_outage = floors.and_then(|it| it.span("outage", errors));
+    let scenarios = scenarios(section, vocabulary, errors);
     let mut variant = variant?;
     variant.name = name.map_or(variant.name, str::to_owned);
     let mut lines = shared.lines.clone();
@@ -183,13 +186,27 @@ fn lock(
         margins,
         longest_outage,
         implied: None,
-        text: errors.text.clone(),
+        scenarios,
         lines,
     };
     lock.implied = replicas::imply(&mut lock, vocabulary);
     let line_of = |setting: &str| lock.line_of(&format!("settings.{setting}"));
-    lock.variant.unused = unused::of_lock(&lock.variant, vocabulary, &lock.text, &line_of);
+    lock.variant.unused = unused::of_lock(&lock.variant, vocabulary, &errors.text, &line_of);
     Some(lock)
+}
+
+fn scenarios(
+    lock: &Section<'_>,
+    vocabulary: &Vocabulary,
+    errors: &mut Diagnostics,
+) -> BTreeMap<String, DesignExpectations> {
+    let tables = lock.get("scenario").and_then(|value| table_of("scenario", value, errors));
+    let mut all = BTreeMap::new();
+    for (id, value) in tables.map(in_file_order).unwrap_or_default() {
+        let section = Section::of(&keys::IN_SCENARIO, value, errors);
+        all.extend(section.map(|it| (id.text.to_owned(), DesignExpectations::read(&it, vocabulary, errors))));
+    }
+    all
 }
 
 fn margins(floors: &Section<'_>, errors: &mut Diagnostics) -> Vec<MarginFloor> {
@@ -209,12 +226,13 @@ fn margins(floors: &Section<'_>, errors: &mut Diagnostics) -> Vec<MarginFloor> {
     all
 }
 
-/// The line of every key in a table and its subtables, by dotted path. Each path begins with `prefix`.
+/// The line of every key in a table and its subtables, by dotted path. Each path begins with `prefix`. The keys of
+/// variants are left out, because each lock has its own.
 fn key_lines(text: &str, prefix: &str, table: &DeTable<'_>) -> BTreeMap<String, usize> {
     let mut lines = BTreeMap::new();
     for (key, value) in table.iter() {
         let path = format!("{prefix}{}", key.get_ref());
-        if let Some(inner) = value.get_ref().as_table() {
+        if let Some(inner) = value.get_ref().as_table().filter(|_| path != "variant") {
             lines.extend(key_lines(text, &format!("{path}."), inner));
         }
         lines.insert(path, words::line_at(text, key.span().start));

@@ -1,13 +1,9 @@
 //! Lists the results of a sweep that are not as expected.
 
-use crate::comparison::{TO_ACCEPT_FIGURE, TO_ACCEPT_MARGIN, change_in_words, gone_rows, margin_in_words};
 use crate::figures;
 use crate::formatting::counted;
 use fencepost_explore::grid::Harm;
-use fencepost_sweep::store::{
-    ChangeKind, Comparison, FigureChange, FigureTrend, MarginChange, MarginTrend, PropertyChange, RowChanges,
-    StoredProperty, StoredRow, quoted,
-};
+use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
 use fencepost_sweep::{ConditionResult, NotRepeated, PropertyResult, RowStatus};
 
 /// A result that is not as expected.
@@ -27,7 +23,7 @@ pub struct CiFinding {
     /// The command to type next.
     pub next: String,
     pub path: String,
-    /// The 1-based line in the scenario file that states the unmet expectation.
+    /// The 1-based line in that file which states the unmet expectation.
     pub line: usize,
 }
 
@@ -44,77 +40,6 @@ pub fn findings(rows: &[StoredRow], not_repeated: &[NotRepeated]) -> Vec<CiFindi
     let mut all: Vec<CiFinding> = rows.iter().flat_map(|row| of_row(row, not_repeated)).collect();
     all.sort_by_key(|finding| std::cmp::Reverse(finding.status));
     all
-}
-
-/// Returns a finding for each safety property that got worse, each margin that got smaller, and each figure with a floor that got worse.
-pub(super) fn worse(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFinding> {
-    let of_change = |change: &PropertyChange| {
-        let row = row_of(rows, &change.scenario, &change.variant)?;
-        let (title, text) = (format!("{} got worse", change.property), change_in_words(change));
-        let next = format!("fencepost replay {}", quoted(change.case.as_deref().unwrap_or_default()));
-        Some(CiFinding { next, ..finding(row, &change.property, RowStatus::Unexpected, title, text, None) })
-    };
-    let smaller = of_margins(comparison, rows, MarginTrend::Smaller);
-    let unknown = of_margins(comparison, rows, MarginTrend::Unknown);
-    comparison
-        .worse()
-        .filter_map(of_change)
-        .chain(smaller)
-        .chain(unknown)
-        .chain(of_figures(comparison, rows, FigureTrend::Worse))
-        .collect()
-}
-
-/// Returns a warning for each check that the change itself has weakened or removed.
-pub(super) fn weakened(comparison: &Comparison, rows: &[StoredRow]) -> Vec<CiFinding> {
-    let accepted = comparison.changes.iter().filter(|change| change.kind == ChangeKind::Accepted);
-    let mut all = Vec::from_iter(accepted.filter_map(|change| {
-        let row = row_of(rows, &change.scenario, &change.variant)?;
-        let title = format!("this change accepts that {} breaks", change.property);
-        Some(finding(row, &change.property, RowStatus::Ok, title, change_in_words(change), None))
-    }));
-    all.extend(of_margins(comparison, rows, MarginTrend::Accepted));
-    all.extend(of_figures(comparison, rows, FigureTrend::Accepted));
-    all.extend(of_figures(comparison, rows, FigureTrend::WorseWithoutFloor));
-    let gone =
-        gone_rows(comparison).map(|title| of_whole_run("baseline", &title, &comparison.gone.join(", ")));
-    all.extend(gone.map(|it| CiFinding { status: RowStatus::Ok, ..it }));
-    all
-}
-
-fn of_margins(comparison: &Comparison, rows: &[StoredRow], trend: MarginTrend) -> Vec<CiFinding> {
-    let (status, help) = match trend {
-        MarginTrend::Smaller => (RowStatus::Unexpected, TO_ACCEPT_MARGIN),
-        MarginTrend::Unknown => (RowStatus::Unclear, "The search could not measure it."),
-        _ => (RowStatus::Ok, "`accept-margin` allows that."),
-    };
-    let of_margin = |(changes, margin): (&RowChanges, &MarginChange)| {
-        let row = row_of(rows, &changes.scenario, &changes.variant)?;
-        let property = &margin.now.as_ref().unwrap_or(&margin.before).property;
-        let story = row.search.as_ref()?.found.iter().find(|found| found.property == *property);
-        let text = story.map_or(help.to_owned(), |it| format!("{}\n{help}", it.sentence));
-        let next = format!("fencepost replay {}", quoted(&margin.case));
-        Some(CiFinding { next, ..finding(row, property, status, margin_in_words(margin), text, None) })
-    };
-    comparison.margins(trend).filter_map(of_margin).collect()
-}
-
-fn of_figures(comparison: &Comparison, rows: &[StoredRow], trend: FigureTrend) -> Vec<CiFinding> {
-    let (status, help) = match trend {
-        FigureTrend::Worse => (RowStatus::Unexpected, TO_ACCEPT_FIGURE),
-        FigureTrend::WorseWithoutFloor => (RowStatus::Ok, "With a key under `[floor]`, this would fail."),
-        _ => (RowStatus::Ok, "The new floor allows that."),
-    };
-    let of_figure = |(changes, change): (&RowChanges, &FigureChange)| {
-        let row = row_of(rows, &changes.scenario, &changes.variant)?;
-        let (title, seed) = (figures::change_in_words(change), change.shift.map(|it| it.seed));
-        Some(finding(row, change.figure.word(), status, title, help.to_owned(), seed))
-    };
-    comparison.figures().filter(|(_, it)| it.trend == trend).filter_map(of_figure).collect()
-}
-
-fn row_of<'a>(rows: &'a [StoredRow], scenario: &str, variant: &str) -> Option<&'a StoredRow> {
-    rows.iter().find(|row| row.head.scenario == scenario && row.head.variant == variant)
 }
 
 /// Returns a reason why the run as a whole is unclear.
@@ -231,7 +156,7 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
     Some(finding(row, name, property.opinion.status(), title, text, seed))
 }
 
-fn finding(
+pub(super) fn finding(
     row: &StoredRow,
     what: &str,
     status: RowStatus,
@@ -243,6 +168,7 @@ fn finding(
         Some(seed) => format!("fencepost replay {}", quoted(&row.typed(seed))),
         None => format!("fencepost run {} -v", quoted(&format!("{}/{}", row.of.called, row.head.variant))),
     };
+    let (path, line) = row.place_of(what);
     CiFinding {
         scenario: row.head.scenario.clone(),
         variant: row.head.variant.clone(),
@@ -251,7 +177,7 @@ fn finding(
         title,
         text,
         next,
-        path: row.of.path.clone(),
-        line: row.line_of(what),
+        path: path.to_owned(),
+        line,
     }
 }

@@ -14,11 +14,13 @@ const MAX_FINDINGS: usize = 30;
 const MAX_ROWS: usize = 500;
 
 impl RunVerdict<'_> {
-    /// Returns Markdown. `command` is the command that repeats the run.
-    pub fn job_summary(&self, command: &str) -> String {
+    /// Returns Markdown. `command` is the command that repeats the run, and `grid` a further section.
+    pub fn job_summary(&self, command: &str, grid: &str) -> String {
         let RunVerdict { rows, summary, findings: found, .. } = self;
         let is_question = rows.iter().any(|row| row.head.expect.ask);
-        let mut text = format!("## fencepost: {}\n\n", verdict(summary, found, is_question));
+        let headline = self.headline();
+        let heading = headline.clone().unwrap_or_else(|| verdict(summary, found, is_question));
+        let mut text = format!("## fencepost: {heading}\n\n");
         text += &format!(
             "{} · {} simulated · {} of {} {} · {}\n",
             counted(summary.runs, "run"),
@@ -29,7 +31,8 @@ impl RunVerdict<'_> {
             inline_code(command)
         );
         text.extend(missing_runs(rows).map(|missing| format!("\n**{missing}.**\n")));
-        text + &self.remarks_in_markdown() + &table(self)
+        let end = headline.map(|headline| format!("\n**{headline}**\n")).unwrap_or_default();
+        text + &self.remarks_in_markdown() + &table(self) + grid + &end
     }
 
     pub(crate) fn remarks_in_markdown(&self) -> String {

@@ -20,7 +20,10 @@ impl RunVerdict<'_> {
             report.add_test_suite(suite);
         }
         let mut whole = TestSuite::new("the whole run");
-        for finding in self.findings.iter().filter(|it| it.scenario.is_empty()) {
+        let has_row = |it: &CiFinding| {
+            self.rows.iter().any(|row| row.head.scenario == it.scenario && row.head.variant == it.variant)
+        };
+        for finding in self.findings.iter().filter(|it| !has_row(it)) {
             let mut case = TestCase::new(finding.what.as_str(), failed(finding));
             case.set_classname("run");
             whole.add_test_case(case);

@@ -2,10 +2,13 @@
 //! from stored results, so a sweep merged from several machines is reported like any other.
 
 pub(crate) mod bugs;
+mod changes;
+mod edits;
 mod finding;
 mod github;
 mod job_summary;
 mod junit;
+mod opening;
 pub(crate) mod review;
 mod verdict;
 

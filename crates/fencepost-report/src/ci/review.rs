@@ -1,7 +1,7 @@
 //! Tells a regression as a reviewer would: the changed setting, the margins that it has cost, and the way back.
 
 use super::{CiFinding, RunVerdict};
-use crate::formatting::{counted, distinct, list};
+use crate::formatting::{counted, list};
 use crate::grid::margin::{size, tolerated};
 use crate::hazard_floors;
 use crate::paint::{BAD, GOOD, UNCLEAR, paint};
@@ -12,11 +12,8 @@ use fencepost_job::guard::{
     FloorVerdict, GuardResult, HazardFloor, Loss, Notice, NoticeLevel, Place, Regression,
 };
 use fencepost_model::FaultKind;
-use fencepost_sweep::store::{SettingChange, quoted};
+use fencepost_sweep::store::quoted;
 use fencepost_sweep::{Exit, RowStatus};
-
-/// The number of further results that the review of a suite names.
-const MOST_EFFECTS: usize = 12;
 
 pub(crate) fn headline(guard: &GuardResult, verdict: &RunVerdict<'_>) -> String {
     let file = &guard.file;
@@ -79,8 +76,15 @@ fn of_regression(
     };
     let mut lines = Vec::from_iter(losses.iter().map(loss_in_words));
     // A pause makes the plainest story, and is the last column.
-    let told = losses.iter().rfind(|it| it.now.harm == losses[0].now.harm).map(|it| &it.now);
+    let told =
+        losses.iter().map(|it| &it.now).rfind(|it| it.harm == losses[0].now.harm && !it.case.is_empty());
     lines.extend(told.map(|it| story(&it.tolerated, &it.story)));
+    if losses.iter().any(|it| it.now.case.is_empty()) {
+        lines.push(
+            "These margins are for the baseline's work and latency. With those, `compare` shows the runs."
+                .to_owned(),
+        );
+    }
     let lease = restoring_lease.map(|lease| format!("take a lease of {lease}"));
     let ways = Vec::from_iter((!changes.is_empty()).then(|| way_back(changes)).into_iter().chain(lease));
     lines.extend((!ways.is_empty()).then(|| format!("To restore it, {}.", ways.join(", or "))));
@@ -117,17 +121,7 @@ fn loss_in_words(Loss { now, before, floor }: &Loss) -> String {
 
 /// The findings and warnings about a job file, and the command for its improvements.
 pub(crate) fn terminal(guard: &GuardResult, width: usize) -> String {
-    let mut text = String::new();
-    for CiFinding { status, title, text: details, next, path, line, .. } in of_guard(guard) {
-        let (style, label) = match status {
-            RowStatus::Ok => (UNCLEAR, "warning: "),
-            RowStatus::Unclear => (UNCLEAR, "unclear: "),
-            _ => (BAD, ""),
-        };
-        text += &paint(style, wrapped("", "  ", &format!("{path}:{line}: {label}{title}"), width));
-        text.extend(details.lines().map(|it| wrapped("  ", "    ", it, width)));
-        text.extend((!next.is_empty()).then(|| format!("  Next  {next}\n")));
-    }
+    let mut text = String::from_iter(of_guard(guard).iter().map(|remark| in_terminal(remark, width)));
     if let Some(first) = guard.notices.iter().find(|it| it.level == NoticeLevel::Improvement) {
         let note = format!(
             "Improved: {}. `fencepost compare {} --accept` raises the floors.",
@@ -139,18 +133,17 @@ pub(crate) fn terminal(guard: &GuardResult, width: usize) -> String {
     text
 }
 
-/// One finding in the place of all that the same changes have caused in a suite.
-pub(super) fn of_suite(settings: &[SettingChange], effects: &[&CiFinding]) -> CiFinding {
-    let first = effects[0];
-    let mut lines = vec![first.heading(), first.text.clone()];
-    let others = distinct(effects[1..].iter().map(|it| it.heading()));
-    lines.extend(others.iter().take(MOST_EFFECTS).cloned());
-    lines.extend((others.len() > MOST_EFFECTS).then(|| format!("and {} more", others.len() - MOST_EFFECTS)));
-    lines.push(format!("To restore it, {}.", way_back(settings)));
-    CiFinding {
-        what: settings[0].key.clone(),
-        title: changes_in_words(settings),
-        text: lines.join("\n"),
-        ..first.clone()
-    }
+/// A finding or a warning after its place, with its details and its command.
+pub(super) fn in_terminal(remark: &CiFinding, width: usize) -> String {
+    let CiFinding { status, text: details, next, path, line, .. } = remark;
+    let (style, label) = match status {
+        RowStatus::Ok => (UNCLEAR, "warning: "),
+        RowStatus::Unclear => (UNCLEAR, "unclear: "),
+        _ => (BAD, ""),
+    };
+    let place = if path.is_empty() { String::new() } else { format!("{path}:{line}: ") };
+    let mut text = paint(style, wrapped("", "  ", &format!("{place}{label}{}", remark.heading()), width));
+    text.extend(details.lines().map(|it| wrapped("  ", "    ", it, width)));
+    text.extend((!next.is_empty()).then(|| format!("  Next  {next}\n")));
+    text
 }

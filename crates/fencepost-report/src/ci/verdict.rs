@@ -1,12 +1,12 @@
 //! The findings behind the exit code of a sweep, from which all its reports come.
 
-use super::finding::{CiFinding, findings, of_whole_run, weakened, worse};
+use super::changes::Changes;
+use super::edits::{Edits, cause_in_words};
+use super::finding::{CiFinding, findings, of_whole_run};
 use super::review;
-use crate::comparison::NOTHING_IN_COMMON;
-use crate::formatting::distinct;
 use fencepost_job::JobAnswer;
 use fencepost_job::JobScenario;
-use fencepost_sweep::store::{Comparison, RowChanges, StoredRow};
+use fencepost_sweep::store::{Comparison, StoredRow};
 use fencepost_sweep::{NotRepeated, RowStatus, RunEvent, Summary};
 use serde_json::json;
 
@@ -26,6 +26,8 @@ pub struct RunVerdict<'a> {
     /// The checks that the change itself has weakened. They do not fail the run.
     #[doc(hidden)]
     pub warnings: Vec<CiFinding>,
+    /// Those of `findings` that a review sums up.
+    reviewed: Vec<CiFinding>,
 }
 
 impl<'a> RunVerdict<'a> {
@@ -38,11 +40,6 @@ impl<'a> RunVerdict<'a> {
     ) -> RunVerdict<'a> {
         let summary = Summary::judged(rows, swept, comparison.as_ref());
         let mut findings = findings(rows, not_repeated);
-        findings.extend(comparison.iter().flat_map(|it| worse(it, rows)));
-        if comparison.as_ref().is_some_and(|it| it.compared == 0) {
-            let text = "after a rename, run the baseline again with the new names";
-            findings.push(of_whole_run("baseline", NOTHING_IN_COMMON, text));
-        }
         if summary.stopped {
             findings.push(of_whole_run(
                 "end",
@@ -50,10 +47,32 @@ impl<'a> RunVerdict<'a> {
                 "runs, searches or repeats are missing",
             ));
         }
-        findings.sort_by_key(|finding| std::cmp::Reverse(finding.status));
-        let warnings = comparison.iter().flat_map(|it| weakened(it, rows)).collect();
-        let verdict = RunVerdict { rows, summary, findings, comparison, reviews: Vec::new(), warnings };
-        RunVerdict { reviews: verdict.reviews_of_suite(), ..verdict }
+        let (reviews, warnings, reviewed) = Default::default();
+        let mut verdict =
+            RunVerdict { rows, summary, findings, comparison: None, reviews, warnings, reviewed };
+        comparison.iter().for_each(|comparison| verdict.add_changes(comparison));
+        verdict.findings.sort_by_key(|finding| std::cmp::Reverse(finding.status));
+        RunVerdict { comparison, ..verdict }
+    }
+
+    fn add_changes(&mut self, comparison: &Comparison) {
+        let changes = Changes { comparison, rows: self.rows };
+        let (worse, tolerated) = (changes.findings(), changes.tolerated());
+        let edits = Edits::of(comparison, self.rows, worse.iter().chain(&tolerated));
+        self.findings.extend(worse);
+        self.reviews = edits.reviews(&self.findings);
+        self.reviews.sort_by_key(|review| std::cmp::Reverse(review.status));
+        for finding in &mut self.findings {
+            if let Some(edit) = edits.cause_of(finding) {
+                finding.text = format!("{}\n{}", finding.text, cause_in_words(edit));
+                self.reviewed.push(finding.clone());
+            }
+        }
+        // The review of a failed edit stands for its milder effects too.
+        let has_failed = |it: &CiFinding| self.reviews.iter().any(|review| review.title == it.title);
+        self.warnings = edits.reviews(&tolerated).into_iter().filter(|it| !has_failed(it)).collect();
+        self.warnings.extend(tolerated.into_iter().filter(|it| edits.cause_of(it).is_none()));
+        self.warnings.extend(changes.reductions());
     }
 
     /// Adds the verdicts of `compare`: on the user's own locks, and on a job file.
@@ -81,34 +100,11 @@ impl<'a> RunVerdict<'a> {
                     && review.scenario.is_empty()
                     && (&review.variant, review.status) == (&finding.variant, finding.status)
             };
-            self.cause_of(finding).is_some()
+            self.reviewed.contains(finding)
                 || self.reviews.iter().any(|it| it == finding || has_no_margin(it))
         };
         let others = self.findings.iter().filter(|it| !is_reviewed(it));
         self.reviews.iter().chain(others).chain(&self.warnings).cloned().collect()
-    }
-
-    /// The changes of a finding's row; `None` unless its settings have changed, and it has got worse.
-    fn cause_of(&self, finding: &CiFinding) -> Option<&RowChanges> {
-        let comparison = self.comparison.as_ref().filter(|_| finding.status == RowStatus::Unexpected)?;
-        let is_its_row =
-            |scenario: &str, variant: &str| scenario == finding.scenario && variant == finding.variant;
-        let row = comparison
-            .rows
-            .iter()
-            .find(|it| is_its_row(&it.scenario, &it.variant) && !it.settings.is_empty())?;
-        worse(comparison, self.rows).iter().any(|it| is_its_row(&it.scenario, &it.variant)).then_some(row)
-    }
-
-    fn reviews_of_suite(&self) -> Vec<CiFinding> {
-        let caused = Vec::from_iter(
-            self.findings.iter().filter_map(|it| Some((&self.cause_of(it)?.settings[..], it))),
-        );
-        let review = |settings| {
-            let effects = caused.iter().filter(|(cause, _)| *cause == settings).map(|(_, finding)| *finding);
-            review::of_suite(settings, &Vec::from_iter(effects))
-        };
-        distinct(caused.iter().map(|(settings, _)| *settings)).into_iter().map(review).collect()
     }
 
     /// The event `finished` of `run --format json`, with its line break.

@@ -2,7 +2,7 @@
 
 use super::{LibraryResult, SurveyAnswer, SurveyGrade, SurveyQuestion, SurveyRun};
 use crate::page::format;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The words by which the summaries of one answer's runs differ, each with its wording as a condition.
 const MOMENTS: [(&str, &str); 7] = [
@@ -48,7 +48,7 @@ impl LibraryResult {
     }
 
     /// An answer with its conditions, and with a symbol for its grade, so that colour is not the only cue.
-    pub(super) fn cell(&self, question: SurveyQuestion, answer: &SurveyAnswer) -> Markup {
+    pub(super) fn cell(&self, question: SurveyQuestion, answer: &SurveyAnswer) -> Html {
         let (class, mark) = match answer.grade {
             SurveyGrade::NotTried => ("aside", ""),
             SurveyGrade::Fine => ("", ""),

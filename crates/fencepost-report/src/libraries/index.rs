@@ -4,7 +4,7 @@ use super::{
     LibraryDefect, LibraryResult, LibraryWorker, OmittedLibrary, SurveyAnswer, SurveyGrade, SurveyQuestion,
 };
 use crate::page::{document, format};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use std::collections::{BTreeMap, BTreeSet};
 
 const TITLE: &str = "What lock libraries do when something goes wrong";
@@ -14,7 +14,7 @@ pub fn index_page(results: &[LibraryResult], omitted: &[OmittedLibrary]) -> Stri
     let (varied, rows): (Vec<_>, Vec<_>) = results.iter().partition(|it| it.worker.is_option());
     let body = html! {
         // Restack these tables earlier than others, because they have eight columns.
-        style { (PreEscaped(include_str!("index.css"))) }
+        style { (Html::from_already_escaped_const(include_str!("index.css"))) }
         main.survey {
             (head(results, &rows, &varied))
             section #holder { h2 { "When the holder is slow, cut off or dead" } (table(&rows, holder)) }
@@ -38,7 +38,7 @@ fn distinct(results: &[LibraryResult], field: fn(&LibraryResult) -> &str) -> Vec
 }
 
 /// `rows` are the results in the main tables, and `varied` those with other options.
-fn head(results: &[LibraryResult], rows: &[&LibraryResult], varied: &[&LibraryResult]) -> Markup {
+fn head(results: &[LibraryResult], rows: &[&LibraryResult], varied: &[&LibraryResult]) -> Html {
     let broken = |question| {
         let is_broken = move |it: &SurveyAnswer| it.grade == SurveyGrade::Broken;
         rows.iter().filter(move |it| it.answers.get(&question).is_some_and(is_broken)).map(|it| &it.worker)
@@ -89,7 +89,7 @@ fn head(results: &[LibraryResult], rows: &[&LibraryResult], varied: &[&LibraryRe
     }
 }
 
-fn table(results: &[&LibraryResult], questions: &[(SurveyQuestion, &str, &str)]) -> Markup {
+fn table(results: &[&LibraryResult], questions: &[(SurveyQuestion, &str, &str)]) -> Html {
     html! {
         details {
             summary { "What the columns mean" }
@@ -116,7 +116,7 @@ fn table(results: &[&LibraryResult], questions: &[(SurveyQuestion, &str, &str)])
     }
 }
 
-fn row_heading(LibraryResult { worker, server, .. }: &LibraryResult) -> Markup {
+fn row_heading(LibraryResult { worker, server, .. }: &LibraryResult) -> Html {
     html! {
         th scope="row" {
             a href=(record(&worker.id)) title=(worker.settings) { (worker.id) } " " (worker.version)
@@ -125,7 +125,7 @@ fn row_heading(LibraryResult { worker, server, .. }: &LibraryResult) -> Markup {
     }
 }
 
-fn options(results: &[&LibraryResult]) -> Markup {
+fn options(results: &[&LibraryResult]) -> Html {
     html! {
         p {
             "Renewal, no expiry, and leases with a fraction of a second. Each row is asked only a few questions. "
@@ -152,7 +152,7 @@ fn options(results: &[&LibraryResult]) -> Markup {
     }
 }
 
-fn defects(results: &[LibraryResult]) -> Markup {
+fn defects(results: &[LibraryResult]) -> Html {
     let mut affected = BTreeMap::<LibraryDefect, Vec<(&LibraryWorker, Option<&str>)>>::new();
     for result in results {
         for (defect, run) in &result.defects {
@@ -179,7 +179,7 @@ fn defects(results: &[LibraryResult]) -> Markup {
     }
 }
 
-fn method(results: &[LibraryResult]) -> Markup {
+fn method(results: &[LibraryResult]) -> Html {
     let repeats = results.iter().flat_map(|it| it.answers.values()).filter_map(|it| it.repeats);
     let (all, same) = (repeats.clone().count(), repeats.filter(|repeats| *repeats).count());
     html! {
@@ -205,7 +205,7 @@ fn method(results: &[LibraryResult]) -> Markup {
     }
 }
 
-fn limits(omitted: &[OmittedLibrary]) -> Markup {
+fn limits(omitted: &[OmittedLibrary]) -> Html {
     html! {
         ul {
             li { "Other versions and settings, and every other moment. “Recovers” holds only for the runs shown." }

@@ -2,7 +2,7 @@
 
 use crate::formatting;
 pub(crate) use crate::formatting::{either, list};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// A narrow space that does not break the line, for thousands and before units.
 const SPACE: &str = "\u{202f}";
@@ -18,7 +18,7 @@ pub fn counted(number: u64, noun: &str) -> String {
 }
 
 /// Converts a sentence to HTML. Names in backquotes are set as code.
-pub fn sentence(text: &str) -> Markup {
+pub fn sentence(text: &str) -> Html {
     html! {
         @for (index, part) in text.split('`').enumerate() {
             @if index % 2 == 1 { code { (part) } } @else { (part) }
@@ -27,7 +27,7 @@ pub fn sentence(text: &str) -> Markup {
 }
 
 /// Converts a sentence to HTML and capitalises it, unless its first word is an identifier such as `c1.1`.
-pub fn capitalised(text: &str) -> Markup {
+pub fn capitalised(text: &str) -> Html {
     let first = text.split(' ').next().unwrap_or_default();
     let is_word = first.chars().all(char::is_alphabetic);
     let mut letters = text.chars();
@@ -57,12 +57,12 @@ fn tenth(number: u64, unit: u64, word: &str) -> String {
 }
 
 /// A table cell for a duration in microseconds. For `None`, it shows `otherwise` in a distinct style.
-pub fn time_cell(us: Option<u64>, otherwise: &str) -> Markup {
+pub fn time_cell(us: Option<u64>, otherwise: &str) -> Html {
     html! { @match us { Some(us) => td { (time(us)) }, None => td.never { (otherwise) } } }
 }
 
 /// The answer to "Is the data safe?" in its colour.
-pub fn yes_or_no(word: &str) -> Markup {
+pub fn yes_or_no(word: &str) -> Html {
     let class = match word {
         "Yes" => "good",
         "No" => "bad",
@@ -72,12 +72,12 @@ pub fn yes_or_no(word: &str) -> Markup {
 }
 
 /// A heading that links to itself, so that an address can name it.
-pub fn heading(id: &str, text: &str) -> Markup {
+pub fn heading(id: &str, text: &str) -> Html {
     html! { h3 id=(id) { a.address href={ "#" (id) } { (text) } } }
 }
 
 /// Headings of table columns.
-pub fn headings(names: &[&str]) -> Markup {
+pub fn headings(names: &[&str]) -> Html {
     html! { @for name in names { th scope="col" { (name) } } }
 }
 

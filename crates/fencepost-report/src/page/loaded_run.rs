@@ -20,6 +20,9 @@ pub struct LoadedRun {
     pub head: Head,
     /// One row per scenario and variant, with its verdicts.
     pub rows: Vec<StoredRow>,
+    /// The rows of a baseline's changed scenarios with this run's locks. They are not stored.
+    #[doc(hidden)]
+    pub old_answers: Vec<StoredRow>,
     /// Runs that were requested but are not stored.
     pub missing: Vec<MissingRuns>,
     /// Whether the last line of the stored results is incomplete, because writing it was interrupted.
@@ -76,7 +79,20 @@ impl LoadedRun {
         let grid = Grid::of(&head, &rows, harms);
         let answer = grid.main_table().map(|table| JobAnswer::stored(stored, table)).transpose()?.flatten();
         let crowds = stored.crowds()?;
-        Ok(LoadedRun { head, rows, missing, torn, measured, cases, stories, grid, crowds, answer })
+        let old_answers = Vec::new();
+        Ok(LoadedRun {
+            head,
+            rows,
+            old_answers,
+            missing,
+            torn,
+            measured,
+            cases,
+            stories,
+            grid,
+            crowds,
+            answer,
+        })
     }
 
     /// The table of the designs that most scenarios share; `None` if each scenario has locks of its own.
@@ -143,7 +159,7 @@ impl LoadedRun {
 
     /// Compares these results with those of an earlier run.
     pub(super) fn since(&self, baseline: &LoadedRun) -> Comparison {
-        Comparison::of_parts((&baseline.rows, baseline.head.partition), (&self.rows, self.head.partition))
+        Comparison::of_sweeps((&baseline.head, &baseline.rows), (&self.head, &self.rows), &self.old_answers)
     }
 
     /// Judges the run as the command that made it does. One that has not finished counts as stopped.

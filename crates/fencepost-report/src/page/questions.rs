@@ -9,7 +9,7 @@ use crate::grid::words::{self, Tone};
 use fencepost_explore::grid::Cell;
 use fencepost_sweep::RowStatus;
 use fencepost_sweep::store::{ScenarioHead, StoredRow};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 
 pub(super) const TITLE: &str = "Each scenario, and what it shows";
@@ -70,7 +70,7 @@ impl<'a> RowAnswer<'a> {
 }
 
 /// `None` if there are no such scenarios.
-pub(super) fn html(report: &ReportContext<'_>) -> Option<Markup> {
+pub(super) fn html(report: &ReportContext<'_>) -> Option<Html> {
     let all = questions(report);
     (!all.is_empty()).then(|| html! {
         dl.questions { @for Question { scenario, answers } in &all {

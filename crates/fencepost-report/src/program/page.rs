@@ -5,7 +5,7 @@ use super::races::{RaceRow, RaceVerdict};
 use super::{StoryStep, TryFinding, TryReport};
 use crate::inert::visible;
 use crate::page::{document, format};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 const LANES_STYLE: &str = include_str!("lanes.css");
 
@@ -17,7 +17,7 @@ pub fn page(program: &TryReport) -> String {
             (head(program, worst))
             @if !program.races.is_empty() { section #races { h2 { "The races of the session" } (races(&program.races)) } }
             @if let Some(found) = worst {
-                (PreEscaped(&found.picture))
+                (Html::from_already_escaped(found.picture.clone()))
                 section #account { h2 { "What happened" } (lanes(&found.story)) }
                 @if found.cure.is_some() || found.remedy.is_some() { section #cure { h2 { "What prevents it" } (cure(found)) } }
                 section #repeat { h2 { "Run it again" } pre { (found.repeat) } }
@@ -30,10 +30,13 @@ pub fn page(program: &TryReport) -> String {
             }
         }
     };
-    visible(&document(&headline(program, worst), &html! { style { (PreEscaped(LANES_STYLE)) } (body) }))
+    visible(&document(
+        &headline(program, worst),
+        &html! { style { (Html::from_already_escaped_const(LANES_STYLE)) } (body) },
+    ))
 }
 
-fn head(program: &TryReport, worst: Option<&TryFinding>) -> Markup {
+fn head(program: &TryReport, worst: Option<&TryFinding>) -> Html {
     html! {
         header {
             p.eyebrow { "fencepost try · " (program.command) }
@@ -58,7 +61,7 @@ fn headline(program: &TryReport, worst: Option<&TryFinding>) -> String {
     }
 }
 
-fn races(races: &[RaceRow]) -> Markup {
+fn races(races: &[RaceRow]) -> Html {
     html! {
         table.moments {
             @for row in races {
@@ -75,7 +78,7 @@ fn races(races: &[RaceRow]) -> Markup {
 }
 
 /// Draws a story with one column for each copy and server, and time going down.
-fn lanes(story: &[StoryStep]) -> Markup {
+fn lanes(story: &[StoryStep]) -> Html {
     let mut lanes: Vec<&str> = story.iter().map(|moment| moment.who.as_str()).collect();
     lanes.sort_by_key(|who| (!who.starts_with('w'), who.len(), *who));
     lanes.dedup();
@@ -101,7 +104,7 @@ fn lanes(story: &[StoryStep]) -> Markup {
     }
 }
 
-fn cure(found: &TryFinding) -> Markup {
+fn cure(found: &TryFinding) -> Html {
     html! {
         @if let Some((why, remedy)) = found.why.as_ref().zip(found.remedy.as_ref()) {
             p { (why) }
@@ -119,7 +122,7 @@ fn cure(found: &TryFinding) -> Markup {
     }
 }
 
-fn other(found: &TryFinding) -> Markup {
+fn other(found: &TryFinding) -> Html {
     html! {
         details {
             summary {
@@ -129,7 +132,7 @@ fn other(found: &TryFinding) -> Markup {
                     @if found.needs.is_some() { "needs " } @else { "after " } (found.after.join("; "))
                 }
             }
-            (PreEscaped(&found.picture))
+            (Html::from_already_escaped(found.picture.clone()))
             (lanes(&found.story))
             (cure(found))
             pre { (found.repeat) }
@@ -137,7 +140,7 @@ fn other(found: &TryFinding) -> Markup {
     }
 }
 
-fn tried(program: &TryReport) -> Markup {
+fn tried(program: &TryReport) -> Html {
     html! {
         p { (format::sentence(&program.setting)) ". " (program.calm) }
         @if !program.tried.is_empty() { ul { @for tried in &program.tried { li { (tried) } } } }

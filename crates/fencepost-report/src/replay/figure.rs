@@ -7,18 +7,18 @@ use super::recorded_run::RecordedRun;
 use super::svg::{Caption, Picture, PictureForm, PictureOptions, draw, draw_with_caption};
 use crate::sentence;
 use fencepost_sweep::Replayed;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// The number of rows that fit on the first screen, below a headline.
 pub(super) const FIRST_SCREEN: usize = 14;
 
 /// Draws the worst violation and what led to it.
-pub(super) fn first_screen(replayed: &Replayed) -> Markup {
+pub(super) fn first_screen(replayed: &Replayed) -> Html {
     first_screen_named(replayed, &PictureOptions::default().name)
 }
 
 /// Like [`first_screen`], for a page with several pictures. `name` has to be unique there.
-pub(super) fn first_screen_named(replayed: &Replayed, name: &str) -> Markup {
+pub(super) fn first_screen_named(replayed: &Replayed, name: &str) -> Html {
     let whole = RecordedRun::of(replayed);
     let judgement = about_the_worst(&whole);
     let run = RecordedRun { judgement: &judgement, ..whole };
@@ -53,15 +53,15 @@ fn titles(replayed: &Replayed) -> (&str, &str) {
 }
 
 /// Draws both pictures. `titles` are the title and the subtitle for screen readers.
-pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), options: PictureOptions) -> Markup {
+pub(super) fn figure(run: RecordedRun<'_>, titles: (&str, &str), options: PictureOptions) -> Html {
     let phone =
         PictureOptions { name: format!("{}-phone", options.name), form: PictureForm::Phone, ..options };
     let wide = draw(run, titles, &PictureOptions { form: PictureForm::Page, ..options });
     let narrow = draw(run, titles, &phone);
     html! {
         figure.run {
-            div.wide { (PreEscaped(wide.svg)) }
-            div.narrow { (PreEscaped(narrow.svg)) }
+            div.wide { (Html::from_already_escaped(wide.svg)) }
+            div.narrow { (Html::from_already_escaped(narrow.svg)) }
         }
     }
 }

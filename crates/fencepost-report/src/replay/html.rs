@@ -8,7 +8,7 @@ use crate::sentence;
 use fencepost_model::{Verdict, Violation};
 use fencepost_sweep::Replayed;
 use fencepost_sweep::store::quoted;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// `every_event` lifts the limit on the number of steps.
 pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
@@ -28,7 +28,7 @@ pub fn replay_html(replayed: &Replayed, every_event: bool) -> String {
     document(&format!("{headline}: {}", replayed.name()), &body)
 }
 
-fn head(replayed: &Replayed) -> Markup {
+fn head(replayed: &Replayed) -> Html {
     let (plan, result) = (&replayed.plan, &replayed.result);
     let most_severe = headline::most_severe(&result.judgement);
     html! {
@@ -45,7 +45,7 @@ fn head(replayed: &Replayed) -> Markup {
     }
 }
 
-fn story(replayed: &Replayed) -> Markup {
+fn story(replayed: &Replayed) -> Html {
     let sentences = narrative_of(replayed);
     html! {
         @if let Some(scenario) = &replayed.scenario {
@@ -58,7 +58,7 @@ fn story(replayed: &Replayed) -> Markup {
     }
 }
 
-fn verdicts(replayed: &Replayed) -> Markup {
+fn verdicts(replayed: &Replayed) -> Html {
     let run = recorded_run::RecordedRun::of(replayed);
     let (held, lacking) = (run.judged(&Verdict::Holds), run.judged(&Verdict::NotOffered));
     html! {
@@ -69,7 +69,7 @@ fn verdicts(replayed: &Replayed) -> Markup {
     }
 }
 
-fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Markup {
+fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Html {
     let text = sentence::violation(property, violation, &replayed.result.roster);
     html! {
         article.finding {
@@ -80,7 +80,7 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Marku
     }
 }
 
-fn faults(replayed: &Replayed) -> Markup {
+fn faults(replayed: &Replayed) -> Html {
     let (faults, outcomes) = (&replayed.plan.faults, &replayed.result.fault_outcomes);
     html! {
         @if faults.is_empty() { p { "None." } } @else {

@@ -93,7 +93,7 @@ pub(crate) fn story_in_a_page(replayed: &Replayed, limits: StepLimits) -> String
 
 const COMMANDS: &str = "Commands and replies, in the order in which they arrived";
 
-fn commands_in_a_page(run: &recorded_run::RecordedRun<'_>) -> maud::Markup {
+fn commands_in_a_page(run: &recorded_run::RecordedRun<'_>) -> maud::Html {
     let lines = commands::lines(run);
     maud::html! { @if !lines.is_empty() { p { (COMMANDS) ":" } pre { (lines.join("\n")) } } }
 }

@@ -9,7 +9,7 @@ use crate::formatting::thousands;
 use crate::inert::visible;
 use crate::page::{format, stepper::FIGURE};
 use fencepost_model::{EventKind, Instant, ProcessRole};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 use serde::Serialize;
 use std::collections::BTreeMap;
 
@@ -32,7 +32,7 @@ struct RunData<'a> {
 }
 
 /// Renders the stepper; nothing if the run has no steps. `more` tells how to see the steps that are left out.
-pub(super) fn stepper(run: &RecordedRun<'_>, limits: StepLimits, more: &str) -> Markup {
+pub(super) fn stepper(run: &RecordedRun<'_>, limits: StepLimits, more: &str) -> Html {
     let shown = RunSteps::of(run, limits);
     if shown.steps.is_empty() {
         return html! {};
@@ -42,12 +42,12 @@ pub(super) fn stepper(run: &RecordedRun<'_>, limits: StepLimits, more: &str) -> 
     let json = json.replace('<', "\\u003c").replace("##", "#\\u0023");
     let [left_out, total] = [shown.left_out, shown.total].map(|count| thousands(count as u64));
     html! {
-        (PreEscaped(FIGURE))
-        script type="application/json" { (PreEscaped(json)) }
+        (Html::from_already_escaped_const(FIGURE))
+        script type="application/json" { (Html::from_already_escaped(json)) }
         @if shown.left_out > 0 {
             figcaption { (left_out) " of the run's " (total) " steps are left out. " (format::sentence(more)) }
         }
-        (PreEscaped("</figure>"))
+        (Html::from_already_escaped_const("</figure>"))
     }
 }
 

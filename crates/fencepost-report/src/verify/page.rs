@@ -8,7 +8,7 @@ use crate::inert::visible;
 use crate::page::{document, format};
 use fencepost_job::Safety;
 use fencepost_sweep::Harm;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// Broken locks come first, then the unclear ones.
 pub fn page(answers: &[LockAnswer]) -> String {
@@ -18,7 +18,7 @@ pub fn page(answers: &[LockAnswer]) -> String {
     visible(&document(&title, &html! { main.story { @for answer in sorted { (lock(answer)) } } }))
 }
 
-fn lock(answer: &LockAnswer) -> Markup {
+fn lock(answer: &LockAnswer) -> Html {
     let (safety, why) = answer.data_safety();
     let (data, is_safe) = match safety {
         Safety::Safe => ("Your data is safe from a second holder", "Yes"),
@@ -61,7 +61,7 @@ fn lock(answer: &LockAnswer) -> Markup {
     }
 }
 
-fn limits(answer: &LockAnswer) -> Markup {
+fn limits(answer: &LockAnswer) -> Html {
     html! {
         h2 { "Limits" }
         p.note { (format::capitalised(LIMITS)) "." }
@@ -79,12 +79,12 @@ fn limits(answer: &LockAnswer) -> Markup {
             } }
         }
         @if let Some(worst) = answer.limits.iter().find(|limit| !limit.picture.is_empty()) {
-            section { h2 { "Step by step: " (worst.fault) } (PreEscaped(&worst.picture)) }
+            section { h2 { "Step by step: " (worst.fault) } (Html::from_already_escaped(worst.picture.clone())) }
         }
     }
 }
 
-fn promise(broken: &PromiseReport) -> Markup {
+fn promise(broken: &PromiseReport) -> Html {
     html! {
         section {
             h2 { (format::capitalised(&broken.title())) }
@@ -93,7 +93,7 @@ fn promise(broken: &PromiseReport) -> Markup {
             @if let Some(cause) = broken.named_cause() { p { "Cause: " (format::sentence(&cause)) "." } }
             p { "It needs:" }
             ul { @for need in &broken.needs { li { (need) } } }
-            (PreEscaped(&broken.picture))
+            (Html::from_already_escaped(broken.picture.clone()))
             details { summary { "The file that fails until the lock is mended" } pre { (broken.regression) } }
             @if let Some(next) = broken.next() { pre { (next) } }
         }

@@ -102,6 +102,8 @@ pub enum WordKind {
     SometimesEvent,
     /// The value of `within`, which limits the size of random faults.
     DrawLimit,
+    /// The value of `search.measures`.
+    SecondFault,
     Run,
     /// The shape of a partition.
     Shape,
@@ -141,6 +143,7 @@ impl WordKind {
             WordKind::Transport => "`stream` or `datagram`",
             WordKind::SometimesEvent => "a situation",
             WordKind::DrawLimit => "`claims`",
+            WordKind::SecondFault => "a kind of fault",
             WordKind::Run => "a run, such as `pause-past-lease@17`",
         }
     }
@@ -181,6 +184,7 @@ impl WordKind {
             WordKind::Transport => firsts(TRANSPORTS).collect(),
             WordKind::SometimesEvent => firsts(SOMETIMES_EVENTS).collect(),
             WordKind::DrawLimit => vec!["claims"],
+            WordKind::SecondFault => crate::search_settings::SECOND_FAULTS.to_vec(),
             WordKind::Defect => {
                 let defects = vocabulary.systems.iter().flat_map(|system| system.defects);
                 defects.map(|defect| defect.name).collect()

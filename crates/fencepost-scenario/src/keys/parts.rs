@@ -227,6 +227,12 @@ pub const SEARCH: TableSpec = TableSpec {
             "the runs that try to refute each answer, as a multiple of the default",
         ),
         key("seed", Count { min: 0, max: 1_000_000 }, "0", "chooses the random values of the search"),
+        key(
+            "measures",
+            Word(WordKind::SecondFault),
+            ABSENT,
+            "measure only this kind of fault, while the file's partition keeps the holder from renewing",
+        ),
     ],
 };
 

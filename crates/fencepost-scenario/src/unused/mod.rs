@@ -155,9 +155,8 @@ impl Scenario {
         &self,
         selected: impl Iterator<Item = &'a Variant>,
     ) -> Vec<(usize, UnusedValue)> {
-        let own = self.own_variants();
-        let is_whole =
-            selected.filter(|it| own.iter().any(|known| known.name == it.name)).count() == own.len();
+        let selected = BTreeSet::from_iter(selected.map(|it| &it.name));
+        let is_whole = self.own_variants().iter().all(|it| selected.contains(&it.name));
         let applies = is_whole && !self.within_claims && self.draft.drawn_as.is_none();
         let why = "it struck in no run of any lock, because its moment or its target never came";
         let required = |(fault, line): (&FaultDraft, usize)| {

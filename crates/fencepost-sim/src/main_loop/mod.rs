@@ -78,8 +78,7 @@ impl<'a> World<'a> {
             }
             state.now = at;
             state.steps += 1;
-            if state.steps > state.budget.steps || state.network.bytes > state.budget.bytes {
-                state.report_flood();
+            if state.has_used_up_budget() {
                 return Some(EndOfRun::OutOfBudget);
             }
             match state.queue.pop() {

@@ -170,6 +170,13 @@ impl<'a> ServerContext<'a> {
         self.state.set_repeating_timer(self.process, at, TimerAction::Server(timer), LEAST_QUIET)
     }
 
+    /// Sets a timer for the end of the current idle period, if the run's faults spare all servers. Otherwise it sets none,
+    /// and returns `false`.
+    #[doc(hidden)]
+    pub fn rests_if_spared(&mut self, at: Mono, timer: u32) -> bool {
+        self.state.postpone_if_spared(self.process, at, TimerAction::Server(timer))
+    }
+
     /// The time since a fault last began or ended. It may only decide how soon a repeating timer settles.
     #[doc(hidden)]
     pub fn time_since_fault(&self) -> Span {

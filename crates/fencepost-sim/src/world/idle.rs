@@ -12,7 +12,7 @@ use crate::exchange::Wait;
 use crate::machine::TimerAction;
 use crate::owners::OwnerState;
 use fencepost_check::Rules;
-use fencepost_model::{Instant, Mono, ProcessId, Span};
+use fencepost_model::{Fault, Instant, Mono, Plan, PlannedFault, ProcessId, Span, Split};
 use std::rc::Rc;
 
 /// Up to this lease, the time-outs of clients are of the same order, so the phases of their retries matter.
@@ -28,6 +28,8 @@ pub(crate) struct Idle {
     /// The longest time for the messages of one call.
     call_time: Span,
     has_long_lease: bool,
+    /// Whether the run has faults, and none of them can change what the servers see of each other.
+    spares_servers: bool,
     began: Instant,
     /// The end of the current period, or of the last one.
     ends: Instant,
@@ -42,11 +44,12 @@ struct PostponedTimer {
 }
 
 impl Idle {
-    pub fn of(rules: &Rules) -> Idle {
+    pub fn of(rules: &Rules, plan: &Plan) -> Idle {
         Idle {
             longest: rules.longest_idle,
             call_time: rules.call_time,
             has_long_lease: rules.has_lease_over(LONG_LEASE),
+            spares_servers: plan.rules.spared_sentinels_rest && strikes_only_clients(plan),
             ..Idle::default()
         }
     }
@@ -60,6 +63,14 @@ impl Idle {
     pub fn has_postponed_timers(&self) -> bool {
         !self.postponed.is_empty()
     }
+}
+
+fn strikes_only_clients(plan: &Plan) -> bool {
+    let strikes_clients = |PlannedFault { what, .. }: &PlannedFault| {
+        let splits_servers = matches!(what, Fault::Partition { split: Split::Shaped(_), .. });
+        !splits_servers && what.target().is_some_and(|target| target.has_only_clients(plan))
+    };
+    !plan.faults.is_empty() && plan.faults.iter().all(strikes_clients)
 }
 
 impl WorldState {
@@ -84,12 +95,28 @@ impl WorldState {
     ) -> bool {
         let is_postponed = self.idle.is_allowed() && self.is_idle_at(process, at, settles_in);
         if is_postponed {
-            let incarnation = self.machines[process].incarnation;
-            self.idle.postponed.push(PostponedTimer { process, incarnation, at, action });
+            self.postpone(process, at, action);
         } else {
             self.set_timer(process, at, action);
         }
         is_postponed
+    }
+
+    /// Postpones a timer if no fault strikes a server, and it lies in the current idle period. It begins no period, so
+    /// the clients take their steps at the same times. Returns whether it was postponed.
+    pub fn postpone_if_spared(&mut self, process: ProcessId, at: Mono, action: TimerAction) -> bool {
+        let is_postponed = self.idle.spares_servers
+            && self.idle.began > self.observer.log.last_news()
+            && self.machines.clock_of(process).when_mono(at).is_some_and(|due| due < self.idle.ends);
+        if is_postponed {
+            self.postpone(process, at, action);
+        }
+        is_postponed
+    }
+
+    fn postpone(&mut self, process: ProcessId, at: Mono, action: TimerAction) {
+        let incarnation = self.machines[process].incarnation;
+        self.idle.postponed.push(PostponedTimer { process, incarnation, at, action });
     }
 
     /// Ends a pause between two attempts. However long the idle period is, an acquire has time for a last attempt before

@@ -9,6 +9,7 @@
 //! | `lifecycle.rs`, `syncs.rs` | how processes die and start again; disk syncs |
 //! | `std_use.rs`, `service_grants.rs`, `server_reports.rs` | the clocks and logs of ordinary Rust; the grants, logs and states that servers report |
 
+mod budget;
 mod buffers;
 mod datagrams;
 mod idle;

@@ -1,6 +1,7 @@
 //! The state of the simulated world. Servers and tasks are kept outside, so that they can be given
 //! access to it.
 
+use super::budget::BudgetUse;
 use super::idle::Idle;
 use super::server_reports::Reports;
 use super::service_grants::ServiceState;
@@ -17,8 +18,8 @@ use crate::projection::Projection;
 use crate::stated_promises::StatedPromises;
 use crate::topology::Topology;
 use fencepost_model::{
-    BeliefEnd, Budget, Call, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono,
-    OpTag, Outcome, OwnerId, Plan, ProcessId, Roster, Slot, Span, StoreEvent, TenureId, TraceEvent,
+    BeliefEnd, Call, ClientEvent, DrawPurpose, EventKind, Finding, Instant, LockId, Mode, Mono, OpTag,
+    Outcome, OwnerId, Plan, ProcessId, Roster, Slot, Span, StoreEvent, TenureId, TraceEvent,
 };
 use std::collections::VecDeque;
 use std::sync::Arc;
@@ -55,7 +56,7 @@ pub(crate) struct WorldState {
     pub idle: Idle,
     /// Notifications that are due at this instant, in order.
     pub notifications: VecDeque<Notification>,
-    pub budget: Budget,
+    pub budget: BudgetUse,
     pub steps: u64,
     pub in_tail: bool,
     /// See [`RunOptions::early_tail`](crate::RunOptions::early_tail).
@@ -113,9 +114,9 @@ impl WorldState {
             latencies: LinkLatencies::of(plan),
             faults,
             observer: Observer::new(tenures, log, projection, &topology.rules, roster, plan),
-            idle: Idle::of(&topology.rules),
+            idle: Idle::of(&topology.rules, plan),
             notifications: VecDeque::new(),
-            budget: plan.budget,
+            budget: BudgetUse::of(plan.budget),
             steps: 0,
             in_tail: false,
             has_early_tail: false,
@@ -272,27 +273,6 @@ impl WorldState {
     #[cold]
     pub fn doubt(&mut self, reason: &str) {
         self.doubt.get_or_insert_with(|| reason.to_owned());
-    }
-
-    /// Whether the run has used up an ample budget of steps only by lasting long. That is no fault of the lock.
-    pub fn is_too_long(&self) -> bool {
-        const ORDINARY_STEPS_PER_MILLISECOND: u64 = 10;
-        let ordinary = self.now.since(Instant::START).as_millis() * ORDINARY_STEPS_PER_MILLISECOND;
-        let is_ample = self.budget.steps >= Budget::default().steps;
-        is_ample && self.steps > self.budget.steps && self.steps <= ordinary
-    }
-
-    /// Reports as misbehaviour that the run has exceeded its limit on steps or on bytes in flight.
-    #[cold]
-    pub fn report_flood(&mut self) {
-        if self.is_too_long() {
-            return;
-        }
-        let (steps, bytes, now) = (self.steps, self.network.bytes, self.now.in_seconds());
-        self.misbehaved(
-            None,
-            Finding::Flooded(format!("{steps} steps and {bytes} bytes in flight by {now}")),
-        );
     }
 
     // Timers.

@@ -3,7 +3,8 @@
 use super::origin::{designs_file, parse_file};
 use crate::{Catalogue, Refused, TextFile};
 use fencepost_files::cannot_read;
-use fencepost_scenario::{Scenario, Vocabulary};
+use fencepost_jobfile::{LoadedJob, is_job_file};
+use fencepost_scenario::{Diagnostics, Scenario, Vocabulary};
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -122,7 +123,16 @@ impl ScenarioSource {
 
     /// Reads and parses the file.
     pub fn parse(&self, vocabulary: &Vocabulary) -> Result<Scenario, Refused> {
-        parse_file(&self.id, &self.path, &self.read()?, vocabulary)
+        let text = self.read()?;
+        let parsed = parse_file(&self.id, &self.path, &text, vocabulary);
+        let is_valid_job = || LoadedJob::of_text(vocabulary, Path::new(&self.path), &text).is_ok();
+        if parsed.is_err() && is_job_file(&text) && is_valid_job() {
+            let message = "this is a job file, and no scenario lists it as its designs".to_owned();
+            let help = "give a scenario the key `lock-list` with its name, or check it with `fencepost compare`. \
+                        A scenario needs a `title`";
+            return Err(Diagnostics::of_file(&self.path, "job-file", message, help).into());
+        }
+        parsed
     }
 
     /// Fails if the file cannot be read or is too large for a scenario.

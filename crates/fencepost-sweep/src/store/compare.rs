@@ -5,16 +5,21 @@
 //! additional seeds reveal is reported, but does not count as worse. Likewise, it got better only if the
 //! seed that broke it was run again. A variant without runs is not compared. The number of broken runs is reported
 //! but not judged, because any small change to the simulation shifts it.
+//!
+//! Only answers to the same question are compared. If a scenario has changed, those of its earlier version decide.
 
 use super::FigureTrend;
 use super::count::{StoredProperty, StoredRow};
-use super::old_runs::{NEWER_PROPERTIES, current_id};
-use super::{FigureChange, MarginChange, MarginTrend, RowChanges, is_safety};
+use super::old_questions::{asks_all_of, is_same_question};
+use super::old_runs::NEWER_PROPERTIES;
+use super::pairing::{GoneRow, Pairing, is_same_design, name};
+use super::reductions::{reductions, without_target};
+use super::{FigureChange, Head, MarginChange, MarginTrend, RowChanges, is_safety};
 use crate::Exit;
 use crate::{Harm, Partition, StandingKind};
-use fencepost_model::lock_name;
 use fencepost_model::partition::row_digest;
-use fencepost_model::{Standing, property_name};
+use fencepost_model::{Span, Standing, property_name};
+use std::collections::BTreeMap;
 
 /// How badly a property broke in one scenario variant, from best to worst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -37,6 +42,8 @@ pub struct PropertyChange {
     pub kind: ChangeKind,
     /// Broken runs and all runs, first in the older sweep and then in the newer one.
     pub counts: [(u64, u64); 2],
+    /// Whether the property must not get worse.
+    pub is_guarded: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,8 +59,16 @@ pub enum ChangeKind {
     Accepted,
 }
 
+/// Something that a row no longer tests or requires.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Reduction {
+    pub scenario: String,
+    pub variant: String,
+    pub sentence: String,
+}
+
 /// The differences between the results of an older and a newer sweep.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq)]
 pub struct Comparison {
     /// The changed properties, in the order of the newer sweep.
     pub changes: Vec<PropertyChange>,
@@ -61,49 +76,129 @@ pub struct Comparison {
     pub gone: Vec<String>,
     /// Scenario variants that only the newer sweep has.
     pub new: Vec<String>,
-    /// Scenarios whose text has changed.
-    pub edited: Vec<String>,
+    /// The command of the older sweep, if it selected other scenarios or locks. The rows in `new` may then be old ones.
+    pub other_selection: Option<String>,
+    /// The earlier and the new name of each variant that has got another.
+    pub renamed: Vec<(String, String)>,
+    /// The ways in which rows ask less than before.
+    pub reductions: Vec<Reduction>,
+    /// The rows of the older sweep's scenarios with today's locks, and with today's expectations.
+    pub asked_again: Vec<StoredRow>,
+    /// Scenario variants whose lock and question have both changed, and whose older question was not asked again.
+    pub not_asked_again: Vec<String>,
     /// The number of scenario variants that both sweeps ran with the same seed, or both searched.
     pub compared: u64,
     /// The scenario variants whose settings, margins or figures have changed.
     pub rows: Vec<RowChanges>,
 }
 
+/// The part of a split sweep that the older rows come from, and that of the newer ones.
+type Parts = [Option<Partition>; 2];
+
 impl Comparison {
     pub fn of(before: &[StoredRow], now: &[StoredRow]) -> Comparison {
-        Comparison::of_parts((before, None), (now, None))
+        Comparison::of_parts(before, now, &[], [None, None])
     }
 
-    /// Like [`of`](Comparison::of), for rows that may come from one part of a split sweep.
-    pub fn of_parts(
-        before: (&[StoredRow], Option<Partition>),
-        now: (&[StoredRow], Option<Partition>),
+    /// Like [`of`](Comparison::of), for rows that may come from a part or a selection of a suite. `answers` are the rows of
+    /// the [old questions](super::OldQuestion).
+    pub fn of_sweeps(
+        before: (&Head, &[StoredRow]),
+        now: (&Head, &[StoredRow]),
+        answers: &[StoredRow],
     ) -> Comparison {
-        let (parts, before, now) = ([before.1, now.1], before.0, now.0);
-        let mut comparison = Comparison::default();
-        let name = |row: &StoredRow| format!("{}/{}", row.head.scenario, row.head.variant);
-        for row in now.iter().filter(|row| has_runs(row)) {
-            let Some(older) = same_variant(before, row) else {
-                comparison.new.push(name(row));
-                continue;
-            };
-            comparison.compared += u64::from(have_common_run(older, row, parts));
-            let id = &row.head.scenario;
-            if older.of.digest != row.of.digest && !comparison.edited.contains(id) {
-                comparison.edited.push(id.clone());
-            }
-            comparison.changes.extend(row.properties.iter().filter_map(|property| {
-                let in_runs = change(older, row, property, parts);
-                let is_worse = in_runs.as_ref().is_some_and(|it| matches!(it.kind, ChangeKind::Worse(..)));
-                let change = worse_in_search(older, row, property).filter(|_| !is_worse).or(in_runs)?;
-                let kind = if is_accepted(&change, older, row) { ChangeKind::Accepted } else { change.kind };
-                Some(PropertyChange { kind, ..change })
-            }));
-            comparison.rows.extend(RowChanges::of(older, row));
-        }
-        let gone = before.iter().filter(|row| has_runs(row) && same_variant(now, row).is_none());
-        comparison.gone = gone.map(name).collect();
+        let mut comparison =
+            Comparison::of_parts(before.1, now.1, answers, [before.0.partition, now.0.partition]);
+        let [old, new] =
+            [before.0, now.0].map(|head| (&head.asked.what, &head.asked.lock, &head.asked.scenario));
+        comparison.other_selection =
+            (old != new && !comparison.new.is_empty()).then(|| before.0.asked.command());
         comparison
+    }
+
+    fn of_parts(before: &[StoredRow], now: &[StoredRow], answers: &[StoredRow], parts: Parts) -> Comparison {
+        let Pairing { pairs, gone } = Pairing::of(before, now);
+        let answers = BTreeMap::from_iter(answers.iter().map(|row| (name(row), row)));
+        let mut comparison = Comparison::default();
+        for (older, row) in pairs {
+            match older {
+                Some(older) => comparison.add_pair(older, row, answers.get(&name(row)).copied(), parts),
+                None => comparison.new.push(full_name(row)),
+            }
+        }
+        for GoneRow { before, design } in gone {
+            comparison.gone.push(full_name(before));
+            let answer =
+                design.and_then(|it| Some((it, answers.get(&(&before.head.scenario, &it.head.variant))?)));
+            if let Some((today, answer)) = answer {
+                let mut answer = expected_like(answer, before);
+                answer.head.design.clone_from(&today.head.design);
+                comparison.add_answer(before, answer, parts);
+            }
+        }
+        comparison
+    }
+
+    fn add_pair(&mut self, older: &StoredRow, row: &StoredRow, answer: Option<&StoredRow>, parts: Parts) {
+        let names = (older.head.variant.clone(), row.head.variant.clone());
+        if names.0 != names.1 && !self.renamed.contains(&names) {
+            self.renamed.push(names);
+        }
+        let (known_changes, known_rows) = (self.changes.len(), self.rows.len());
+        match answer {
+            Some(answer) => self.add_answer(older, expected_like(answer, row), parts),
+            None if !asks_all_of(older, row) && !is_same_design(&older.head, &row.head) => {
+                self.not_asked_again.push(full_name(row));
+                self.rows.extend(RowChanges::of(older, row, false));
+            }
+            None if is_same_question(&older.head, &row.head) => self.add_results(older, row, parts, false),
+            None => {
+                self.compared += 1;
+                self.rows.extend(RowChanges::of(older, row, false));
+            }
+        }
+        let properties = self.changes[known_changes..].iter().filter(|it| it.kind == ChangeKind::Accepted);
+        let margins = self.rows[known_rows..].iter().flat_map(|it| &it.margins);
+        let margins =
+            margins.filter(|it| it.trend == MarginTrend::Accepted).map(|it| it.before.property.as_str());
+        let accepted = Vec::from_iter(properties.map(|it| it.property.as_str()).chain(margins));
+        let (scenario, variant) = (&row.head.scenario, &row.head.variant);
+        let reduction =
+            |sentence| Reduction { scenario: scenario.clone(), variant: variant.clone(), sentence };
+        self.reductions.extend(reductions(older, row, &accepted).into_iter().map(reduction));
+    }
+
+    fn add_answer(&mut self, older: &StoredRow, answer: StoredRow, parts: Parts) {
+        self.add_results(older, &answer, parts, true);
+        self.asked_again.push(answer);
+    }
+
+    /// Compares two answers to one question. Nothing else judges one that `is_asked_again`, so any violation that its
+    /// file does not allow counts.
+    fn add_results(&mut self, older: &StoredRow, row: &StoredRow, parts: Parts, is_asked_again: bool) {
+        self.compared += u64::from(have_common_run(older, row, parts));
+        let has_all_faults = without_target(older, row).next().is_none();
+        let judged = |property: &StoredProperty| {
+            let in_runs = change(older, row, property, parts);
+            let is_worse = in_runs.as_ref().is_some_and(|it| matches!(it.kind, ChangeKind::Worse(..)));
+            let mut change = worse_in_search(older, row, property).filter(|_| !is_worse).or(in_runs)?;
+            let expect = &row.head.expect;
+            let is_unexpected =
+                !expect.allows(&change.property) && !expect.unasked.contains(&change.property);
+            change.is_guarded |= is_asked_again && is_unexpected;
+            if is_accepted(&change, older, row) {
+                change.kind = ChangeKind::Accepted;
+            }
+            (has_all_faults || !matches!(change.kind, ChangeKind::Better(..) | ChangeKind::Moved))
+                .then_some(change)
+        };
+        self.changes.extend(row.properties.iter().filter_map(judged));
+        self.rows.extend(RowChanges::of(older, row, has_all_faults));
+    }
+
+    /// The row whose results were compared under this name, if it is not one of today's.
+    pub fn answer(&self, scenario: &str, variant: &str) -> Option<&StoredRow> {
+        self.asked_again.iter().find(|row| name(row) == (scenario, variant))
     }
 
     pub fn worse(&self) -> impl Iterator<Item = &PropertyChange> {
@@ -117,7 +212,10 @@ impl Comparison {
             || self.figures().any(|(_, figure)| figure.trend == FigureTrend::Worse);
         if is_worse {
             Exit::Unexpected
-        } else if self.compared == 0 || self.margins(MarginTrend::Unknown).next().is_some() {
+        } else if self.compared == 0
+            || self.margins(MarginTrend::Unknown).next().is_some()
+            || !self.not_asked_again.is_empty()
+        {
             Exit::Unclear
         } else {
             Exit::AsExpected
@@ -135,42 +233,47 @@ impl Comparison {
     }
 }
 
+fn full_name(row: &StoredRow) -> String {
+    format!("{}/{}", row.head.scenario, row.head.variant)
+}
+
+/// The answer to an old question, with the expectations and the files of another row.
+fn expected_like(answer: &StoredRow, other: &StoredRow) -> StoredRow {
+    let mut answer = answer.clone();
+    answer.of.path.clone_from(&other.of.path);
+    answer.head.question.clone_from(&other.head.question);
+    answer.expect_as(other.head.clone());
+    answer
+}
+
+/// Whether the files were changed to accept a violation: they allow it for the first time, they name the variant for it
+/// for the first time, or `accept-margin` covers it.
 fn is_accepted(change: &PropertyChange, before: &StoredRow, now: &StoredRow) -> bool {
-    let allows = |row: &StoredRow| {
-        row.head.expect.broken.contains(&change.property)
-            || row.head.expect.may_break.contains(&change.property)
+    let (old, new, property) = (&before.head.expect, &now.head.expect, &change.property);
+    let covers_margin = |least: Span| {
+        let mut margins = now.search.iter().flat_map(|search| &search.margins);
+        let margin = margins.find(|it| it.harm() == Harm::of_property(property));
+        least == Span::ZERO
+            || old.accepted_margin != Some(least) && margin.is_some_and(|it| !it.falls_short_of(least.0))
     };
-    let is_new_limit = change.is_worse() && matches!(change.kind, ChangeKind::Worse(_, BreakLevel::Outside));
-    is_new_limit && allows(now) && !allows(before) && !now.head.expect.ask
+    let is_edited = !old.allows(property)
+        || new.allows_by_name(property) && !old.allows_by_name(property)
+        || new.accepted_margin.is_some_and(covers_margin);
+    change.can_be_accepted() && new.allows(property) && is_edited && !new.ask
 }
 
 impl PropertyChange {
     pub fn is_worse(&self) -> bool {
-        matches!(self.kind, ChangeKind::Worse(..)) && is_safety(&self.property)
+        matches!(self.kind, ChangeKind::Worse(..)) && self.is_guarded
+    }
+
+    /// Whether it fails the comparison, and breaks no promise of the lock.
+    pub fn can_be_accepted(&self) -> bool {
+        self.is_guarded && matches!(self.kind, ChangeKind::Worse(_, BreakLevel::Outside))
     }
 }
 
-/// Finds the row of another sweep that has runs of the same scenario and variant.
-fn same_variant<'a>(rows: &'a [StoredRow], row: &StoredRow) -> Option<&'a StoredRow> {
-    let (scenario, variant) = (row.head.scenario.as_str(), row.head.variant.as_str());
-    let is_renamed = |other: &&StoredRow| {
-        current_id(&other.head.scenario) == current_id(scenario)
-            && lock_name::stored(&other.head.variant) == lock_name::stored(variant)
-    };
-    let with_runs = || rows.iter().filter(|other| has_runs(other));
-    let same = with_runs().find(|other| other.head.scenario == scenario && other.head.variant == variant);
-    same.or_else(|| with_runs().find(is_renamed))
-}
-
-fn has_runs(row: &StoredRow) -> bool {
-    row.runs + row.crashes > 0 || row.lost.is_some()
-}
-
-fn have_common_run(
-    before: &StoredRow,
-    now: &StoredRow,
-    [old_part, new_part]: [Option<Partition>; 2],
-) -> bool {
+fn have_common_run(before: &StoredRow, now: &StoredRow, [old_part, new_part]: Parts) -> bool {
     let made = |row: &StoredRow, part: Option<Partition>| {
         let digest = row_digest(&row.head.scenario, &row.head.variant);
         let seeds = (row.head.seeds.from..row.head.seeds.to)
@@ -204,7 +307,7 @@ fn change(
     before: &StoredRow,
     now: &StoredRow,
     property: &StoredProperty,
-    [old_part, new_part]: [Option<Partition>; 2],
+    [old_part, new_part]: Parts,
 ) -> Option<PropertyChange> {
     // A property that the older sweep could not judge has not got worse.
     let name = &property.property;
@@ -234,6 +337,7 @@ fn change(
         property: property.property.clone(),
         kind,
         counts: [(older.broken, before.runs), (property.broken, now.runs)],
+        is_guarded: is_safety(name),
     })
 }
 
@@ -257,6 +361,7 @@ fn worse_in_search(before: &StoredRow, now: &StoredRow, property: &StoredPropert
         property: name.clone(),
         kind: ChangeKind::Worse(was, is),
         counts: [(older.broken, before.runs), (property.broken, now.runs)],
+        is_guarded: is_safety(name),
     })
 }
 

@@ -13,7 +13,7 @@ use crate::{
     Summary,
 };
 use fencepost_model::{Span, Standing};
-use fencepost_scenario::{ExpectationChange, Figure, FigureFloors, NewExpectation};
+use fencepost_scenario::Figure;
 use std::collections::BTreeSet;
 
 /// The results of one scenario and variant. Counts have the same meaning as in
@@ -261,6 +261,13 @@ impl StoredRow {
             && !self.head.expect.unasked.contains(&found.property)
     }
 
+    /// Whether a run or the search has violated this property, whatever `[expect]` allows.
+    pub fn breaks_promise_of(&self, property: &str) -> bool {
+        let mut found = self.search.iter().flat_map(|search| &search.found);
+        self.property(property).is_some_and(|it| it.opinion == PropertyResult::BrokeInsideClaims)
+            || found.any(|it| it.property == property && self.breaks_promise(it))
+    }
+
     /// The reason why the search does not vouch for its result. `None` if it does, if nothing is required or asked,
     /// or if the lock has no target for the faults.
     pub fn unclear_in_search(&self) -> Option<&str> {
@@ -285,25 +292,9 @@ impl StoredRow {
         format!("{}/{}@{}", self.of.called, self.head.variant, harm.word())
     }
 
-    /// Applies changes to this variant's expectations, and recomputes its status.
-    pub fn accept(&mut self, changes: &[ExpectationChange]) {
-        for change in changes.iter().filter(|change| change.variant == self.head.variant) {
-            let expect = &mut self.head.expect;
-            expect.broken.retain(|property| *property != change.property);
-            expect.may_break.retain(|property| *property != change.property);
-            expect.required_in_search.retain(|property| *property != change.property);
-            match change.expected {
-                NewExpectation::Broken => expect.broken.push(change.property.clone()),
-                NewExpectation::MayBreak => expect.may_break.push(change.property.clone()),
-                NewExpectation::Held => {}
-            }
-        }
-        self.judge(self.partial);
-    }
-
-    /// Replaces this variant's floors, and recomputes its status.
-    pub fn accept_floors(&mut self, floors: FigureFloors) {
-        self.head.expect.floors = floors;
+    /// Takes the expectations of the same row in a changed file, and recomputes its status.
+    pub fn expect_as(&mut self, changed: RowHead) {
+        (self.head.expect, self.head.design) = (changed.expect, changed.design);
         self.judge(self.partial);
     }
 
@@ -316,11 +307,16 @@ impl StoredRow {
         self.properties.iter().find(|property| property.property == name)
     }
 
-    /// The line of the scenario file that names a property, a `sometimes` condition or a floor; 1 if unknown.
-    pub fn line_of(&self, word: &str) -> usize {
+    /// The file and the line that name a property, a `sometimes` condition or a floor. The line is 1 if unknown.
+    pub fn place_of(&self, word: &str) -> (&str, usize) {
+        let of_design =
+            self.head.design.as_ref().and_then(|it| Some((it.file.as_str(), *it.lines.get(word)?)));
         let expect = &self.head.expect;
         let floor = Figure::of(word).and_then(|figure| expect.floors.get(&figure));
-        expect.lines.get(word).copied().or(floor.map(|it| it.line)).unwrap_or(1)
+        of_design.unwrap_or((
+            &self.of.path,
+            expect.lines.get(word).copied().or(floor.map(|it| it.line)).unwrap_or(1),
+        ))
     }
 }
 

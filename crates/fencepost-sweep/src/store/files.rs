@@ -26,7 +26,7 @@
 use crate::{Exit, NotRepeated, Partition, RunRequest, Seeds, hex};
 use fencepost_check::measure::Measures;
 use fencepost_model::{Commit, Finding, Gate, Instant, Settings, Span, Standing, UnusedValue, WorkFigures};
-use fencepost_scenario::FigureFloors;
+use fencepost_scenario::{FigureFloors, Question, WrittenDesign};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -41,7 +41,8 @@ use std::collections::{BTreeMap, BTreeSet};
 /// Up to format 9, no plan has format 6, no run counts its jobs, no row has floors, and an approximate margin has a
 /// safe size.
 /// Up to format 10, no headroom and no floor directly under `[floor]` has its cell.
-pub const STORE_FORMAT: u32 = 11;
+/// Up to format 11, no plan has format 8, and no row has its question or its design.
+pub const STORE_FORMAT: u32 = 12;
 
 /// The file `run.json`, which says what was run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -152,6 +153,12 @@ pub struct RowHead {
     /// `None` before format 5.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub job: Option<StoredJob>,
+    /// `None` before format 12, and unless `run` has made the row.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub question: Option<Question>,
+    /// `None` before format 12, and unless the lock comes from a file of designs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub design: Option<WrittenDesign>,
 }
 
 /// The numbers on which the margins of a row rest.
@@ -184,6 +191,9 @@ pub struct StoredExpect {
     /// Properties that must break in some run.
     pub broken: Vec<String>,
     pub may_break: Vec<String>,
+    /// The properties in `may_break` that the file allows for all variants, and not for this one by its name.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub allowed_for_all: Vec<String>,
     /// Properties that are newer than the scenario file, and so do not fail it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unasked: Vec<String>,
@@ -201,6 +211,9 @@ pub struct StoredExpect {
     pub accepted_margin: Option<Span>,
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub floors: FigureFloors,
+    /// Whether an empty `[floor]` asks that no figure gets worse than in the baseline.
+    #[serde(default, skip_serializing_if = "is_false")]
+    pub guards_figures: bool,
     /// Whether the result is unclear if no job finishes.
     #[serde(default, skip_serializing_if = "is_false")]
     pub needs_job: bool,
@@ -208,6 +221,17 @@ pub struct StoredExpect {
     pub sometimes: Vec<String>,
     /// The 1-based line of the scenario file that names each property or `sometimes` condition.
     pub lines: BTreeMap<String, usize>,
+}
+
+impl StoredExpect {
+    pub fn allows(&self, property: &str) -> bool {
+        self.broken.iter().chain(&self.may_break).any(|allowed| allowed == property)
+    }
+
+    /// Whether the files allow the violation for this variant by its name.
+    pub fn allows_by_name(&self, property: &str) -> bool {
+        self.allows(property) && self.allowed_for_all.iter().all(|shared| shared != property)
+    }
 }
 
 /// How a sweep ended.

@@ -24,7 +24,9 @@ impl Head {
     ) -> Head {
         let mut rows = Vec::new();
         for chosen in &selection.scenarios {
-            rows.extend(chosen.variants().map(|variant| row_of(catalogue, chosen, variant, &asked)));
+            rows.extend(
+                chosen.variants().map(|variant| RowHead::of(catalogue, &chosen.scenario, variant, &asked)),
+            );
         }
         Head {
             format: STORE_FORMAT,
@@ -37,6 +39,14 @@ impl Head {
             asked,
             finished: None,
         }
+    }
+
+    /// Adds the question of each row, so that a later run can ask it of another design. `selection` is that of the header.
+    #[must_use]
+    pub fn with_questions(mut self, selection: &Selection) -> Head {
+        let questions = selection.scenarios.iter().flat_map(|it| it.scenario.questions(it.variants()));
+        self.rows.iter_mut().zip(questions).for_each(|(row, question)| row.question = Some(question));
+        self
     }
 
     /// Builds a lookup table from scenario id and variant name to that variant's index in `rows`.
@@ -59,42 +69,6 @@ fn scenario_of(chosen: &SelectedScenario) -> ScenarioHead {
         within_claims: scenario.within_claims,
         hits_servers: scenario.hits_servers(),
         required_faults: scenario.required_faults(chosen.variants()),
-    }
-}
-
-fn row_of(
-    catalogue: &Catalogue,
-    chosen: &SelectedScenario,
-    variant: &Variant,
-    asked: &StoredRequest,
-) -> RowHead {
-    let lock = variant.descriptor.name;
-    let own = catalogue.system(lock).map(|system| system.properties()).unwrap_or_default();
-    let judged: Vec<String> = PROPERTIES
-        .iter()
-        .map(|(name, _)| *name)
-        .chain(own.iter().map(|it| it.name()))
-        .map(str::to_owned)
-        .collect();
-    let is_required = |name: &&String| {
-        asked.grid && !asked.ask && is_required_in_search(catalogue, &chosen.scenario, variant, name)
-    };
-    let required_in_search = judged.iter().filter(is_required).cloned().collect();
-    RowHead {
-        scenario: chosen.scenario.id.clone(),
-        variant: variant.name.clone(),
-        lock: lock.to_owned(),
-        settings: variant.settings.clone(),
-        defects: planted_defects(variant),
-        gate: variant.gate.word().to_owned(),
-        commit: variant.commit,
-        provider: variant.provider,
-        use_case: chosen.scenario.use_case(variant).map(|it| it.word().to_owned()),
-        seeds: Seeds::of(&chosen.scenario, asked.seeds),
-        expect: StoredExpect { ask: asked.ask, required_in_search, ..expected_of(chosen, variant, &judged) },
-        properties: judged,
-        unused: variant.unused.iter().filter(|unused| unused.matters).cloned().collect(),
-        job: Some(job_of(&chosen.scenario, variant)),
     }
 }
 
@@ -153,8 +127,8 @@ fn is_required_in_search(
         && (expect.is_always(property) || !catalogue.is_shipped_scenario(scenario))
 }
 
-fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) -> StoredExpect {
-    let (expect, name) = (&chosen.scenario.expect, variant.name.as_str());
+fn expected_of(scenario: &Scenario, variant: &Variant, judged: &[String]) -> StoredExpect {
+    let (expect, name) = (&scenario.expect, variant.name.as_str());
     let words = |listed: Option<&Vec<&'static str>>| -> Vec<String> {
         listed.into_iter().flatten().map(|word| (*word).to_owned()).collect()
     };
@@ -163,19 +137,68 @@ fn expected_of(chosen: &SelectedScenario, variant: &Variant, judged: &[String]) 
     StoredExpect {
         broken: words(expect.broken.get(name)),
         may_break: words(expect.may_break.get(name)),
+        allowed_for_all: expect.allowed_for_all(name).iter().map(|word| (*word).to_owned()).collect(),
         unasked: expect.unasked_of(variant).iter().map(|word| (*word).to_owned()).collect(),
         ask: false,
         allows_bug: expect.allows_bug_of(variant),
         required_in_search: Vec::new(),
-        accepted_margin: expect.accepted_margin,
-        floors: chosen.scenario.floors.of(name),
-        needs_job: chosen.scenario.needs_finished_job(name),
+        accepted_margin: expect.accepted_margin_of(name),
+        floors: scenario.floors.of(name),
+        guards_figures: scenario.floors.are_requested(),
+        needs_job: scenario.needs_finished_job(name),
         sometimes: expect.sometimes.clone(),
         lines: judged.iter().map(line).chain(expect.sometimes.iter().map(sight)).collect(),
     }
 }
 
 impl RowHead {
+    pub fn of(
+        catalogue: &Catalogue,
+        scenario: &Scenario,
+        variant: &Variant,
+        asked: &StoredRequest,
+    ) -> RowHead {
+        let lock = variant.descriptor.name;
+        let own = catalogue.system(lock).map(|system| system.properties()).unwrap_or_default();
+        let judged: Vec<String> = PROPERTIES
+            .iter()
+            .map(|(name, _)| *name)
+            .chain(own.iter().map(|it| it.name()))
+            .map(str::to_owned)
+            .collect();
+        let is_required = |name: &&String| {
+            asked.grid && !asked.ask && is_required_in_search(catalogue, scenario, variant, name)
+        };
+        let required_in_search = judged.iter().filter(is_required).cloned().collect();
+        RowHead {
+            scenario: scenario.id.clone(),
+            variant: variant.name.clone(),
+            lock: lock.to_owned(),
+            settings: variant.settings.clone(),
+            defects: planted_defects(variant),
+            gate: variant.gate.word().to_owned(),
+            commit: variant.commit,
+            provider: variant.provider,
+            use_case: scenario.use_case(variant).map(|it| it.word().to_owned()),
+            seeds: Seeds::of(scenario, asked.seeds),
+            expect: StoredExpect {
+                ask: asked.ask,
+                required_in_search,
+                ..expected_of(scenario, variant, &judged)
+            },
+            properties: judged,
+            unused: variant.unused.iter().filter(|unused| unused.matters).cloned().collect(),
+            job: Some(job_of(scenario, variant)),
+            question: None,
+            design: scenario.design(&variant.name).cloned(),
+        }
+    }
+
+    /// `None` if the lock has none, or the row is older than format 5.
+    pub fn lease(&self) -> Option<Span> {
+        self.job?.lease
+    }
+
     /// Describes a violation of this property in plain words, using the workload's own terms if it has any.
     pub fn describe<'a>(&self, property: &'a str) -> &'a str {
         if self.provider.is_some() && self.use_case.is_none() && property == NO_LOST_UPDATE {

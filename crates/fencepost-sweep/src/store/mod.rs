@@ -11,10 +11,13 @@ mod folder;
 mod from_row;
 mod head;
 mod merge;
+mod old_questions;
 pub mod old_runs;
+mod pairing;
 mod parts;
 mod prune;
 mod read;
+mod reductions;
 mod row_changes;
 mod run_line;
 mod searches;
@@ -25,7 +28,7 @@ pub use crate::results::harm::is_safety;
 pub use case::{HISTORY_FILE, LANES_FILE, PLAN_FILE, SCENARIO_FILE, STORY_FILE};
 #[doc(hidden)]
 pub use case::{is_case, story_folder, story_name};
-pub use compare::{BreakLevel, ChangeKind, Comparison, PropertyChange};
+pub use compare::{BreakLevel, ChangeKind, Comparison, PropertyChange, Reduction};
 pub use count::{MissingRuns, RowCounter, StoredExample, StoredProperty, StoredRow, StoredStanding};
 pub use files::{
     CaseHead, Finished, Head, RowHead, STORE_FORMAT, ScenarioHead, StoredExpect, StoredFault, StoredJob,
@@ -33,6 +36,7 @@ pub use files::{
 };
 pub use folder::{LATEST, REPORTS, ReportFolder, find, folder_name, list_stored_runs, point_latest};
 pub use merge::merge;
+pub use old_questions::OldQuestion;
 pub use parts::open_parts;
 pub use prune::{KEEP, KeepReason, Pruning, pruning};
 #[doc(hidden)]

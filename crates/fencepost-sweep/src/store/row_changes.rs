@@ -1,9 +1,9 @@
 //! The changes of one scenario variant between two sweeps, beside its verdicts: settings, margins and figures.
 
 use super::{RowHead, StoredMargin, StoredRow};
-use crate::{FigureShift, Harm};
+use crate::{FigureShift, Harm, RowStatus};
 use fencepost_model::Span;
-use fencepost_scenario::Figure;
+use fencepost_scenario::{Figure, WrittenDesign};
 use serde::{Deserialize, Serialize};
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -12,7 +12,12 @@ use std::collections::{BTreeMap, BTreeSet};
 pub struct RowChanges {
     pub scenario: String,
     pub variant: String,
+    /// The edits of its design, in the words of their file if that is a file of designs.
     pub settings: Vec<SettingChange>,
+    /// The file and the line of the first edit; `None` unless the lock comes from a file of designs.
+    pub place: Option<(String, usize)>,
+    /// Whether the row was as expected in the baseline.
+    pub was_ok: bool,
     /// The worst harm comes first.
     pub margins: Vec<MarginChange>,
     pub figures: Vec<FigureChange>,
@@ -33,7 +38,7 @@ pub struct FigureChange {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FigureTrend {
-    /// It has a floor and got worse, which fails the comparison.
+    /// It got worse, and has a floor or an empty `[floor]`, which fails the comparison.
     Worse,
     /// It got worse, but no floor says that it matters.
     WorseWithoutFloor,
@@ -76,16 +81,19 @@ pub fn is_longer_outage(before: Span, now: Span) -> bool {
 }
 
 impl RowChanges {
-    /// `None` if none of these has changed.
-    pub(super) fn of(before: &StoredRow, now: &StoredRow) -> Option<RowChanges> {
-        let known = before.search.iter().flat_map(|search| &search.margins);
+    /// `None` if none of these has changed. Unless the rows `are_comparable`, only their files are compared.
+    pub(super) fn of(before: &StoredRow, now: &StoredRow, are_comparable: bool) -> Option<RowChanges> {
+        let known = before.search.iter().filter(|_| are_comparable).flat_map(|search| &search.margins);
         let of_safety = known.filter(|margin| margin.harm() <= Harm::Exclusion);
         let margins = Vec::from_iter(of_safety.filter_map(|margin| margin_change(margin, before, now)));
-        let figures = Vec::from_iter(Figure::all().filter_map(|figure| figure_change(figure, before, now)));
-        let settings = setting_changes(&before.head, &now.head);
+        let figures =
+            Vec::from_iter(Figure::all().filter_map(|it| figure_change(it, before, now, are_comparable)));
+        let settings = edits(&before.head, &now.head);
         (!settings.is_empty() || !margins.is_empty() || !figures.is_empty()).then(|| RowChanges {
             scenario: now.head.scenario.clone(),
             variant: now.head.variant.clone(),
+            place: now.head.design.as_ref().map(|design| place_of(design, &settings)),
+            was_ok: before.status <= RowStatus::Deferred,
             settings,
             margins,
             figures,
@@ -93,15 +101,24 @@ impl RowChanges {
     }
 }
 
-fn figure_change(figure: Figure, before: &StoredRow, now: &StoredRow) -> Option<FigureChange> {
+fn figure_change(
+    figure: Figure,
+    before: &StoredRow,
+    now: &StoredRow,
+    are_comparable: bool,
+) -> Option<FigureChange> {
     let [floor_before, floor_now] = [before, now].map(|row| Some(row.head.expect.floors.get(&figure)?.limit));
     let asks_less = floor_before.is_some_and(|old| floor_now.is_none_or(|new| figure.is_worse(new, old)));
-    let (trend, shift) = match now.figures.worse_than(&before.figures, figure) {
+    let shift = |worse: &StoredRow, better: &StoredRow| {
+        worse.figures.worse_than(&better.figures, figure).filter(|_| are_comparable)
+    };
+    let is_guarded = floor_now.is_some() || now.head.expect.guards_figures;
+    let (trend, shift) = match shift(now, before) {
         Some(shift) if floor_before != floor_now => (FigureTrend::Accepted, Some(shift)),
-        Some(shift) if floor_now.is_some() => (FigureTrend::Worse, Some(shift)),
+        Some(shift) if is_guarded => (FigureTrend::Worse, Some(shift)),
         Some(shift) => (FigureTrend::WorseWithoutFloor, Some(shift)),
         None if asks_less => (FigureTrend::Accepted, None),
-        None => (FigureTrend::Better, Some(before.figures.worse_than(&now.figures, figure)?)),
+        None => (FigureTrend::Better, Some(shift(before, now)?)),
     };
     let case = shift.map(|shift| now.typed(shift.seed));
     Some(FigureChange { figure, trend, shift, case, floor_before, floor_now })
@@ -124,8 +141,26 @@ fn margin_change(old: &StoredMargin, before: &StoredRow, now: &StoredRow) -> Opt
     Some(MarginChange { trend, before: old.clone(), now: new.cloned(), case: now.story(harm) })
 }
 
+/// The changed keys as the user has written them, or else the changed settings of the model.
+fn edits(before: &RowHead, now: &RowHead) -> Vec<SettingChange> {
+    let settings = setting_changes(before, now);
+    let written = |head: &RowHead| {
+        let values = head.design.as_ref()?.values.iter();
+        Some(BTreeMap::from_iter(values.map(|(key, it)| (key.clone(), it.value.clone()))))
+    };
+    let both = written(before).zip(written(now)).filter(|_| !settings.is_empty());
+    let edits = both.map(|(old, new)| SettingChange::between(&old, &new));
+    edits.filter(|edits| !edits.is_empty()).unwrap_or(settings)
+}
+
+/// The place of the first edit that has a line, or else that of the design.
+fn place_of(design: &WrittenDesign, edits: &[SettingChange]) -> (String, usize) {
+    let value = edits.iter().find_map(|edit| design.values.get(&edit.key));
+    value.map_or((design.file.clone(), design.line), |it| (it.file.clone(), it.line))
+}
+
 /// Leaves out the keys that one of the two lacks, because another lock or another release has other settings.
-fn setting_changes(before: &RowHead, now: &RowHead) -> Vec<SettingChange> {
+pub(super) fn setting_changes(before: &RowHead, now: &RowHead) -> Vec<SettingChange> {
     let mut changes = SettingChange::between(&values(before), &values(now));
     changes.retain(|change| change.before.is_some() && change.now.is_some());
     changes
@@ -138,7 +173,8 @@ fn values(head: &RowHead) -> BTreeMap<String, String> {
     all.push(("commit", head.commit.word().to_owned()));
     all.push(("provider", head.provider.map_or("absent", |it| it.word()).to_owned()));
     all.push(("defects", format!("[{}]", head.defects.join(", "))));
-    if let Some(job) = head.job {
+    // Without its question, a row tells only this much about its scenario.
+    if let Some(job) = head.job.filter(|_| head.question.is_none()) {
         all.extend([("hold", job.work.to_string()), ("latency", job.latency.to_string())]);
         all.extend(job.write_timeout.map(|time| ("resource-timeout", time.to_string())));
     }

@@ -132,6 +132,11 @@ impl StoredMargin {
         if self.approximate { self.breaks <= Some(size) } else { self.tolerated() < size }
     }
 
+    /// The largest size of which this margin does not fall short.
+    pub fn accepting_size(&self) -> Span {
+        Span(if self.approximate { self.breaks.unwrap_or(0) / 2 } else { self.tolerated() })
+    }
+
     /// Whether this margin is smaller than `other` by more than the precision of the search, which is 5 %. The search for
     /// `other` had faults up to `tried`.
     #[doc(hidden)]

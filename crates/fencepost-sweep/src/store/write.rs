@@ -8,12 +8,13 @@
 //! last) and complete cases. If the disk is full, the sweep stops, and the folder is never marked as
 //! finished.
 
+use super::count::StoredRow;
 use super::files::{Finished, Head, STORE_FORMAT};
 use super::read::{RUN_FILE, RUNS_FILE, StoredSweep};
 use super::text_renderer::TextRenderer;
 use crate::output_folder::cannot_write;
 use crate::selection::scenario_index::is_in_folder;
-use crate::{COMPARISON, NotRepeated, OutputFolder, Refused, StopFlag, Summary};
+use crate::{COMPARISON, Exit, NotRepeated, OutputFolder, Refused, StopFlag, Summary};
 use fencepost_scenario::Scenario;
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -197,6 +198,19 @@ impl Store {
         };
         let head = Head { finished: Some(finished), ..self.head.clone() };
         end(self.folder(), &head).inspect_err(|refused| state.failed = Some(refused.clone()))
+    }
+
+    /// Gives the finished sweep the expectations of these rows, after `--accept` has changed their files.
+    pub fn update_expectations(&self, rows: &[StoredRow], exit: Exit) -> Result<(), Refused> {
+        let mut head = StoredSweep::open(&self.dir)?.head;
+        for (stored, row) in head.rows.iter_mut().zip(rows) {
+            (stored.expect, stored.design) = (row.head.expect.clone(), row.head.design.clone());
+        }
+        let first_rows = rows.chunk_by(|one, next| one.of.id == next.of.id).map(|same| &same[0]);
+        head.scenarios.iter_mut().zip(first_rows).for_each(|(stored, row)| stored.digest = row.of.digest);
+        head.finished.iter_mut().for_each(|end| end.exit = exit);
+        self.folder().write_without_digest(RUN_FILE, &json(&head))?;
+        self.folder().sort_manifest()
     }
 
     fn state(&self) -> MutexGuard<'_, State> {

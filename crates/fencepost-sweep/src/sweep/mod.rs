@@ -331,9 +331,11 @@ impl SweepReporter<'_, '_> {
     }
 
     fn report_up_to(&mut self, ready: usize, counts: &[Mutex<RowProgress>]) {
+        let mut of_scenario = None;
         while self.rows.len() < ready {
             let index = self.rows.len();
-            let Some(missed) = self.missed_faults(index, ready, counts) else { return };
+            of_scenario = of_scenario.or_else(|| self.missed_faults(index, ready, counts));
+            let Some(missed) = of_scenario.clone() else { return };
             let row_work = &self.work.rows[index];
             let mut counted = counts[index].lock().expect("no thread panics while it holds the mutex");
             let mut tally = std::mem::take(&mut counted.tally);
@@ -354,6 +356,7 @@ impl SweepReporter<'_, '_> {
             // The next scenario may need far less memory, as after one with 10,000 clients.
             if self.work.rows.get(index + 1).is_some_and(|next| next.scenario.id != row_work.scenario.id) {
                 return_free_memory();
+                of_scenario = None;
             }
         }
     }

@@ -3,7 +3,8 @@
 
 use super::baseline::Baseline;
 use super::index;
-use crate::output::{print_data, print_stderr};
+use super::old_questions::OldQuestions;
+use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, save, save_page};
 use crate::output_kind::OutputKind;
 use fencepost_explore::grid::Grid;
@@ -14,9 +15,7 @@ use fencepost_report::page::{DataSheets, LoadedRun, page};
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison, json};
 use fencepost_sweep::store::{Comparison, Head, StoredRow};
-use fencepost_sweep::{
-    Catalogue, CrowdSeries, NotRepeated, Partition, Refused, Row, RunEvent, Summary, TextFile,
-};
+use fencepost_sweep::{Catalogue, CrowdSeries, NotRepeated, Refused, Row, RunEvent, Summary, TextFile};
 use std::fs::OpenOptions;
 use std::io::Write;
 use std::path::{Path, PathBuf};
@@ -55,10 +54,28 @@ impl RequestedReports {
         self.against.as_ref().map(|baseline| LoadedRun::of(&baseline.stored)).transpose()
     }
 
+    /// The rows of the baseline's changed scenarios with today's designs. Empty if there is no baseline.
+    pub fn old_answers(
+        &self,
+        questions: &OldQuestions<'_>,
+        rows: &[StoredRow],
+    ) -> Result<Vec<StoredRow>, Refused> {
+        self.against.as_ref().map_or(Ok(Vec::new()), |baseline| questions.answers(baseline, rows))
+    }
+
     /// Compares rows with those of the earlier run; `None` if there is none.
-    pub fn compare(&self, rows: &[StoredRow], partition: Option<Partition>) -> Option<Comparison> {
+    pub fn compare(&self, head: &Head, rows: &[StoredRow], old_answers: &[StoredRow]) -> Option<Comparison> {
         let baseline = self.against.as_ref()?;
-        Some(Comparison::of_parts((&baseline.rows, baseline.stored.head.partition), (rows, partition)))
+        Some(Comparison::of_sweeps((&baseline.stored.head, &baseline.rows), (head, rows), old_answers))
+    }
+
+    /// Prints the results of a run, between the verdict and the comparison if there is a baseline.
+    pub fn print_around(&self, verdict: &RunVerdict<'_>, print_results: impl FnOnce()) {
+        let (opening, further_remarks) =
+            self.against.as_ref().map(|_| verdict.opening(terminal_width())).unwrap_or_default();
+        print(&opening);
+        print_results();
+        print(&(self.comparison_text(verdict) + &further_remarks));
     }
 
     /// Describes the comparison for the terminal. Empty if there is none.
@@ -80,7 +97,7 @@ impl RequestedReports {
     pub fn write(&self, verdict: &RunVerdict<'_>, command: &str, grid: Option<&Grid>) -> Result<(), Refused> {
         self.write_with_summary(verdict, || {
             let grid = grid.map(|grid| format!("\n## fencepost: the grid\n\n{}\n", markdown(grid)));
-            verdict.job_summary(command) + &grid.unwrap_or_default()
+            verdict.job_summary(command, &grid.unwrap_or_default())
         })
     }
 
@@ -90,20 +107,26 @@ impl RequestedReports {
         summary: impl FnOnce() -> String,
     ) -> Result<(), Refused> {
         if self.github {
-            let mut remarks = verdict.remarks();
-            // The review of a suite knows the changed key, but a stored row does not know its line.
-            for review in
-                remarks.iter_mut().filter(|it| !it.scenario.is_empty() && verdict.reviews.contains(it))
-            {
-                let text = TextFile::SCENARIO.read(&review.path).unwrap_or_default();
-                review.line = line_of_setting(&text, &review.variant, &review.what).unwrap_or(review.line);
-            }
-            print_data(&ci::annotations(&remarks, &file_in_repository));
+            print_data(&ci::annotations(&verdict.remarks(), &file_in_repository));
             print_data(&ci::missing_runs_annotation(verdict.rows));
             append_to_job_summary(&summary());
         }
         self.junit.iter().try_for_each(|path| save(OutputKind::Junit, path, &verdict.junit()))
     }
+}
+
+/// Moves the review of each edit in a scenario file to the line of its key, which a stored row does not know.
+pub(super) fn with_lines_of_edits(mut verdict: RunVerdict<'_>) -> RunVerdict<'_> {
+    let rows = verdict.rows;
+    for review in verdict.reviews.iter_mut().chain(&mut verdict.warnings).filter(|it| it.scenario.is_empty())
+    {
+        let is_its_row = |row: &StoredRow| row.head.variant == review.variant && row.of.path == review.path;
+        if rows.iter().any(is_its_row) {
+            let text = TextFile::SCENARIO.read(&review.path).unwrap_or_default();
+            review.line = line_of_setting(&text, &review.variant, &review.what).unwrap_or(review.line);
+        }
+    }
+    verdict
 }
 
 /// Returns a file's path relative to the root of the repository. `None` if there is no such file.
@@ -148,6 +171,8 @@ pub(super) struct SweepResults {
     pub not_repeated: Vec<NotRepeated>,
     pub summary: Summary,
     pub crowds: Vec<CrowdSeries>,
+    /// The text for the terminal that has to wait for the verdict.
+    pub held_back: String,
 }
 
 impl SweepResults {

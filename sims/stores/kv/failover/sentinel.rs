@@ -173,7 +173,8 @@ impl Sentinel {
             // A failed attempt is repeated after two time-outs. This leaves room for three attempts.
             settles_in += self.settings.failover_timeout.saturating_mul(6);
         }
-        self.is_postponed = world.detector_timer(next, self.alarm, settles_in);
+        let rests = self.skips_checks && world.rests_if_spared(next, self.alarm);
+        self.is_postponed = rests || world.detector_timer(next, self.alarm, settles_in);
     }
 
     fn resume_checks_unless_calm(&mut self, world: &mut ServerContext<'_>) {

@@ -7,9 +7,9 @@ use crate::page::contest::Contest;
 use crate::page::cost::GrantCost;
 use crate::page::format::{headings, rounded};
 use fencepost_sweep::store::Comparison;
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let baseline = report.against?;
     let comparison = report.loaded.since(baseline);
     let (lines, Comparison { changes, compared, .. }) = (margin_lines(&comparison), comparison);
@@ -43,7 +43,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// Returns a table row for each cost per grant that changed by more than 5 %.
-fn cost_changes(contest: &Contest<'_>, baseline: &Contest<'_>) -> Vec<Markup> {
+fn cost_changes(contest: &Contest<'_>, baseline: &Contest<'_>) -> Vec<Html> {
     let mut rows = Vec::new();
     for one in &contest.contestants {
         let Some(other) = baseline.contestants.iter().find(|other| other.name == one.name) else { continue };

@@ -2,11 +2,11 @@
 
 use crate::page::contest::{Contest, Contestant};
 use crate::page::plot::{COLOURS, Curve, Panel};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// Draws the curve of each lock into a copy of `empty`, a panel without curves. If there are more locks than colours,
 /// several panels have the same axes. Locks without points are named below the panel as not measured.
-pub fn chart(contest: &Contest<'_>, empty: &Panel, curve_of: impl Fn(&Contestant<'_>) -> Curve) -> Markup {
+pub fn chart(contest: &Contest<'_>, empty: &Panel, curve_of: impl Fn(&Contestant<'_>) -> Curve) -> Html {
     let panel = |locks: &[&Contestant<'_>]| {
         let curve = |(series, one): (usize, &Contestant<'_>)| Curve {
             series,
@@ -20,7 +20,9 @@ pub fn chart(contest: &Contest<'_>, empty: &Panel, curve_of: impl Fn(&Contestant
         } } } };
         let has_points = curves.iter().any(|curve| !curve.points.is_empty());
         let svg = has_points.then(|| Panel { curves, ..empty.clone() }.draw())?;
-        Some(html! { figure.panel { figcaption { strong { (empty.name) } } (PreEscaped(svg)) (key) } })
+        Some(
+            html! { figure.panel { figcaption { strong { (empty.name) } } (Html::from_already_escaped(svg)) (key) } },
+        )
     };
     // A check at the data does not change the lock, so that curve would only cover its twin.
     let repeats = |one: &Contestant<'_>| {
@@ -34,6 +36,6 @@ pub fn chart(contest: &Contest<'_>, empty: &Panel, curve_of: impl Fn(&Contestant
 }
 
 /// The text of a section whose runs were stored without measurements.
-pub fn not_measured() -> Markup {
+pub fn not_measured() -> Html {
     html! { p { "Not measured. Add " code { "--grid" } " or " code { "--measure" } " to " code { "fencepost run" } "." } }
 }

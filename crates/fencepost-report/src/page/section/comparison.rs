@@ -4,9 +4,9 @@ use crate::page::ReportContext;
 use crate::page::format::{headings, rounded, thousands, time};
 use crate::page::lock_results::LockResults;
 use crate::page::plot::bar;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let calm = report.contest.calm?;
     let records: Vec<&LockResults<'_>> = report.records.iter().filter(|one| one.cost.is_some()).collect();
     if records.is_empty() {
@@ -31,9 +31,9 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
             tbody { @for record in &records { @if let Some(cost) = record.cost { tr {
                 th scope="row" { a href={ "#" (record.anchor) } { (record.name) } }
                 td data-label="messages" { (rounded(cost.messages)) }
-                td.plot { (PreEscaped(bar("messages for a grant", &[cost.messages / messages]))) }
+                td.plot { (Html::from_already_escaped(bar("messages for a grant", &[cost.messages / messages]))) }
                 td data-label="disk writes" { (rounded(cost.syncs)) }
-                td.plot { (PreEscaped(bar("syncs for a grant", &[if syncs > 0.0 { cost.syncs / syncs } else { 0.0 }]))) }
+                td.plot { (Html::from_already_escaped(bar("syncs for a grant", &[if syncs > 0.0 { cost.syncs / syncs } else { 0.0 }]))) }
                 td data-label="median wait" { (time(cost.median_us)) }
                 td data-label="99th percentile" { (time(cost.p99_us)) }
                 td data-label="servers" { @if let Some(machines) = record.machines { (machines) } @else { "–" } }
@@ -44,7 +44,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn fairness(records: &[&LockResults<'_>]) -> Markup {
+fn fairness(records: &[&LockResults<'_>]) -> Html {
     html! {
         h3 { "Does everybody get a turn?" }
         p {
@@ -56,7 +56,7 @@ fn fairness(records: &[&LockResults<'_>]) -> Markup {
                 @if let Some(ppm) = record.cost.and_then(|cost| cost.fairness_ppm) { tr {
                     th scope="row" { a href={ "#" (record.anchor) } { (record.name) } }
                     td { (format!("{:.3}", ppm as f64 / 1e6)) }
-                    td.plot { (PreEscaped(bar("fairness", &[ppm as f64 / 1e6]))) }
+                    td.plot { (Html::from_already_escaped(bar("fairness", &[ppm as f64 / 1e6]))) }
                 } }
             } }
         } }

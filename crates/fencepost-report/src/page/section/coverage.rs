@@ -5,10 +5,10 @@ use crate::page::ReportContext;
 use crate::page::format::{headings, list, thousands};
 use fencepost_model::Span;
 use fencepost_sweep::store::StoredRow;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let time: u64 = report.loaded.rows.iter().map(|row| row.virtual_time.as_nanos()).sum();
     let messages: u64 = report.loaded.rows.iter().map(|row| row.messages).sum();
     Some(html! {

@@ -7,9 +7,9 @@ use crate::page::plot::{COLOURS, Curve, Panel, PlotAxis};
 use fencepost_check::measure::ContentionMetrics;
 use fencepost_model::Span;
 use fencepost_sweep::CrowdSeries;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let crowds = &report.loaded.crowds;
     (!crowds.is_empty()).then(|| html! {
         @for all in crowds.chunk_by(|one, next| one.scenario == next.scenario) { (of_scenario(all)) }
@@ -21,7 +21,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn of_scenario(all: &[CrowdSeries]) -> Markup {
+fn of_scenario(all: &[CrowdSeries]) -> Html {
     let (first, span) = (&all[0], |span: Span| time(span.0 / 1_000));
     html! {
         p {
@@ -39,7 +39,7 @@ fn per_second(count: u64, metrics: &ContentionMetrics) -> f64 {
     count as f64 * 1e6 / metrics.observed.max(1) as f64
 }
 
-fn panels(group: &[CrowdSeries]) -> Markup {
+fn panels(group: &[CrowdSeries]) -> Html {
     let powers = |from: i32, to: i32| {
         PlotAxis::log(0.8 * 10_f64.powi(from), 1.4 * 10_f64.powi(to), |at| at.to_string())
     };
@@ -51,7 +51,7 @@ fn panels(group: &[CrowdSeries]) -> Markup {
         };
         let curves = group.iter().enumerate().map(curve).collect();
         let plot = Panel::new(name.to_owned(), powers(0, 4), "clients", y, curves);
-        html! { figure.panel { figcaption { strong { (name) } } (PreEscaped(plot.draw())) } }
+        html! { figure.panel { figcaption { strong { (name) } } (Html::from_already_escaped(plot.draw())) } }
     };
     html! {
         ul.key { @for (series, one) in group.iter().enumerate() { li { span class={ "swatch bs" (series) } {} (one.variant) } } }
@@ -66,7 +66,7 @@ fn panels(group: &[CrowdSeries]) -> Markup {
     }
 }
 
-fn table(series: &CrowdSeries) -> Markup {
+fn table(series: &CrowdSeries) -> Html {
     let heads = [
         "clients",
         "observed",

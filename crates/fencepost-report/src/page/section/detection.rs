@@ -3,9 +3,9 @@
 use crate::detection::{DefectResult, DetectionResults, StrategyResult};
 use crate::page::ReportContext;
 use crate::page::format::{counted, list, thousands, time};
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let results = report.sheets.detection.as_ref()?;
     let (all, caught) = (results.defects.len(), results.defects.iter().filter(|bug| bug.caught).count());
     let longest =
@@ -52,7 +52,7 @@ fn alarms(results: &DetectionResults) -> String {
     }
 }
 
-fn cell(bug: &DefectResult, strategy: &str) -> Markup {
+fn cell(bug: &DefectResult, strategy: &str) -> Html {
     let Some(column) = bug.strategies.iter().find(|column| column.strategy == strategy) else {
         return html! { "–" };
     };
@@ -64,7 +64,7 @@ fn cell(bug: &DefectResult, strategy: &str) -> Markup {
     }
 }
 
-fn caught(column: &StrategyResult) -> Markup {
+fn caught(column: &StrategyResult) -> Html {
     html! {
         @match (column.median_runs, column.median_millis, &column.property) {
             (Some(runs), Some(millis), Some(property)) => {

@@ -4,9 +4,9 @@ use crate::figures::{HEADINGS, RowFigures};
 use crate::formatting::with_units_joined;
 use crate::page::ReportContext;
 use crate::page::format::headings;
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let rows =
         Vec::from_iter(report.loaded.rows.iter().map(RowFigures::of_stored).filter(RowFigures::has_floors));
     (!rows.is_empty()).then(|| html! {

@@ -4,7 +4,7 @@ use crate::page::ReportContext;
 use crate::page::format::sentence;
 use fencepost_model::{Assumption, property_name};
 use fencepost_sweep::StandingKind;
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeSet;
 
 const WORDS: [(&str, &str); 13] = [
@@ -26,7 +26,7 @@ const WORDS: [(&str, &str); 13] = [
     ("seed", "the number that determines a run; a case is scenario/variant@seed"),
 ];
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let rows = &report.loaded.rows;
     let locks: BTreeSet<&str> = rows.iter().map(|row| row.head.lock.as_str()).collect();
     let judged: BTreeSet<&str> =

@@ -6,12 +6,12 @@ use crate::grid::{margin, settings};
 use crate::page::ReportContext;
 use crate::page::format::{either, sentence};
 use fencepost_explore::grid::{Cell, Column, GridLock, GridTable};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The number of scenarios that fit side by side. A wider table continues below.
 const MAX_COLUMNS: usize = 7;
 
-pub fn grid(report: &ReportContext<'_>, states_settings: bool) -> Markup {
+pub fn grid(report: &ReportContext<'_>, states_settings: bool) -> Html {
     html! {
         div #grid {
             p.note { "A number counts the random runs in which that broke. Each failure links to its shortest story." }
@@ -29,7 +29,7 @@ pub fn grid(report: &ReportContext<'_>, states_settings: bool) -> Markup {
     }
 }
 
-fn block(table: &GridTable, columns: &[usize]) -> Markup {
+fn block(table: &GridTable, columns: &[usize]) -> Html {
     html! {
         table.locks {
             thead { tr {
@@ -69,7 +69,7 @@ pub const fn class(tone: Tone) -> &'static str {
     }
 }
 
-fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Markup {
+fn cell(lock: &GridLock, column: &Column, cell: Option<&Cell>) -> Html {
     let words = words::cell(cell);
 
     let target = cell.map(|cell| match cell.failures.is_empty() {

@@ -6,7 +6,7 @@ use crate::page::format::{counted, list, sentence, thousands, yes_or_no};
 use crate::page::short_answer::ShortAnswer;
 use crate::page::{ReportContext, questions};
 use fencepost_sweep::Exit;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 const EVERY_HARM: &str = "Every fault and harm";
 
@@ -27,7 +27,7 @@ fn selection_name(report: &ReportContext<'_>) -> String {
 }
 
 /// Renders everything above the first section.
-pub fn header(report: &ReportContext<'_>) -> Markup {
+pub fn header(report: &ReportContext<'_>) -> Html {
     let (runs, answer) = (thousands(report.loaded.runs()), report.answer());
     let searched = report.loaded.rows.iter().flat_map(|row| &row.search).map(|search| search.runs).sum();
     let short = short_answer(report);
@@ -70,7 +70,7 @@ fn short_answer<'a>(report: &ReportContext<'a>) -> Option<ShortAnswer<'a>> {
 }
 
 /// Warns about unexpected results and missing runs. Empty if there are none.
-fn warnings(report: &ReportContext<'_>) -> Markup {
+fn warnings(report: &ReportContext<'_>) -> Html {
     let bad = report.loaded.unexpected().len() as u64;
     let missing = &report.loaded.missing;
     let verdict = report.loaded.verdict(report.against);

@@ -6,12 +6,12 @@ use crate::page::contest::{Contest, Contestant};
 use crate::page::cost::quantile;
 use crate::page::loaded_run::{GrantedAcquire, RunMeasurements};
 use crate::page::plot::{Curve, Panel, PlotAxis};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The number of points of a cumulative distribution. It is small to keep the page small.
 const STEPS: usize = 50;
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let contest = &report.contest;
     contest.table?;
     if !contest.is_measured() {
@@ -74,7 +74,7 @@ pub(super) fn by_clients(
     name: &str,
     y: PlotAxis,
     metric: fn(&[&RunMeasurements]) -> Option<f64>,
-) -> Markup {
+) -> Html {
     let scenarios: Vec<&str> = contest.contention_scenarios().collect();
     if scenarios.len() < 2 {
         return html! {};

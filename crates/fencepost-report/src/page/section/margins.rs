@@ -5,13 +5,13 @@ use crate::grid::margin;
 use crate::page::ReportContext;
 use fencepost_explore::grid::{Cell, GridLock};
 use fencepost_sweep::store::quoted;
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let mut scenarios = Vec::new();
     for table in &report.tables {
         for (index, column) in table.columns.iter().enumerate() {
-            let rows: Vec<Markup> =
+            let rows: Vec<Html> =
                 table.locks.iter().filter_map(|lock| row(lock, lock.cells[index].as_ref()?)).collect();
             scenarios.extend((!rows.is_empty()).then_some((&column.scenario.title, rows)));
         }
@@ -26,7 +26,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn row(lock: &GridLock, cell: &Cell) -> Option<Markup> {
+fn row(lock: &GridLock, cell: &Cell) -> Option<Html> {
     let (found, case) = cell.worst_margin()?;
     Some(html! {
         dt { (lock.name) }

@@ -7,9 +7,9 @@ use crate::page::lock_results::LockResults;
 use fencepost_model::property_name;
 use fencepost_sweep::PropertyResult;
 use fencepost_sweep::store::{ScenarioHead, StoredProperty, StoredRow, quoted};
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     Some(html! {
         p {
             "A lock can fail in three places. The service can give it to two clients at once (" code { "exclusive-grant" }
@@ -28,7 +28,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// Lists the assumptions that did not hold when data was damaged.
-fn causes(records: &[LockResults<'_>]) -> Markup {
+fn causes(records: &[LockResults<'_>]) -> Html {
     let harmed = || records.iter().filter(|record| !record.damaged_by.is_empty());
     html! {
         @if harmed().next().is_some() {
@@ -42,7 +42,7 @@ fn damaged_by(record: &LockResults<'_>) -> String {
     list(&record.damaged_by)
 }
 
-fn scenario_table(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Markup {
+fn scenario_table(report: &ReportContext<'_>, scenario: &ScenarioHead) -> Html {
     let rows: Vec<&StoredRow> = report.loaded.rows_of(&scenario.id).collect();
     let always = [
         property_name::EXCLUSIVE_GRANT,
@@ -86,7 +86,7 @@ fn is_notable(property: &StoredProperty) -> bool {
     !matches!(property.opinion, PropertyResult::Held | PropertyResult::NotOffered)
 }
 
-fn property_cell(row: &StoredRow, property: Option<&StoredProperty>) -> Markup {
+fn property_cell(row: &StoredRow, property: Option<&StoredProperty>) -> Html {
     let Some(property) = property else { return html! { td.held { "" } } };
     let count = thousands(property.broken);
     match property.opinion {

@@ -7,7 +7,7 @@ use crate::page::cost::quantile;
 use crate::page::format::{headings, thousands, time};
 use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::range;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// Selects from a run the durations of either its overlapping beliefs or its overlapping grants, in
 /// microseconds.
@@ -16,7 +16,7 @@ type Lengths = fn(&RunMeasurements) -> &[u64];
 /// Length of the logarithmic axis in powers of ten, from 0.1 ms to 100 s.
 const DECADES: f64 = 6.0;
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let contest = &report.contest;
     if contest.contestants.iter().all(|one| contest.runs_with_faults(one).next().is_none()) {
         return None;
@@ -63,7 +63,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn lengths(report: &ReportContext<'_>, one: &Contestant<'_>, of: Lengths) -> Option<Markup> {
+fn lengths(report: &ReportContext<'_>, one: &Contestant<'_>, of: Lengths) -> Option<Html> {
     let mut lengths: Vec<u64> = report.contest.runs_with_faults(one).flat_map(of).copied().collect();
     lengths.sort_unstable();
     let at = |percent: usize| quantile(&lengths, percent);
@@ -73,7 +73,7 @@ fn lengths(report: &ReportContext<'_>, one: &Contestant<'_>, of: Lengths) -> Opt
         (lock_heading(one))
         td { (thousands(lengths.len() as u64)) }
         td { (time(middle)) }
-        td.plot { (PreEscaped(range("length of overlaps", position(low), position(middle), position(high)))) }
+        td.plot { (Html::from_already_escaped(range("length of overlaps", position(low), position(middle), position(high)))) }
         td { (time(most)) }
     } })
 }

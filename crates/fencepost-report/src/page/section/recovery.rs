@@ -9,7 +9,7 @@ use crate::page::format::{headings, share, thousands, time};
 use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::{Curve, Panel, PlotAxis, bar, range};
 use fencepost_check::measure::{Death, TimeShares, Victim, Window};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// A kind of crash that gets a table of recovery times.
 struct CrashKind {
@@ -58,7 +58,7 @@ const CRASH_KINDS: [CrashKind; 6] = [
     },
 ];
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let contest = &report.contest;
     let columns = &contest.table?.columns;
     if !columns.iter().flat_map(|column| &column.faults).any(|fault| is_crash(fault)) {
@@ -67,7 +67,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     if !contest.is_measured() {
         return Some(not_measured());
     }
-    let tables: Vec<Markup> = CRASH_KINDS.iter().filter_map(|kind| recoveries(contest, kind)).collect();
+    let tables: Vec<Html> = CRASH_KINDS.iter().filter_map(|kind| recoveries(contest, kind)).collect();
     Some(html! {
         @if tables.is_empty() {
             p {
@@ -88,7 +88,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn recoveries(contest: &Contest<'_>, kind: &CrashKind) -> Option<Markup> {
+fn recoveries(contest: &Contest<'_>, kind: &CrashKind) -> Option<Html> {
     let rows: Vec<(&Contestant<'_>, RecoveryTimes)> = contest
         .contestants
         .iter()
@@ -115,7 +115,7 @@ fn recoveries(contest: &Contest<'_>, kind: &CrashKind) -> Option<Markup> {
                 td data-label="timed from" { @match took.from { CountedFrom::Crash => "the crash", CountedFrom::Return => "the server's return" } }
                 (percentile("median", took.quantile(50)))
                 td.plot {
-                    (PreEscaped(range("time to the next grant", position(took.quantile(10)), position(took.quantile(50)), position(took.quantile(90)))))
+                    (Html::from_already_escaped(range("time to the next grant", position(took.quantile(10)), position(took.quantile(50)), position(took.quantile(90)))))
                 }
                 (percentile("10th percentile", took.quantile(10)))
                 (percentile("90th percentile", took.quantile(90)))
@@ -125,7 +125,7 @@ fn recoveries(contest: &Contest<'_>, kind: &CrashKind) -> Option<Markup> {
     })
 }
 
-fn percentile(label: &str, us: Option<u64>) -> Markup {
+fn percentile(label: &str, us: Option<u64>) -> Html {
     html! { td class=[us.is_none().then_some("never")] data-label=(label) { (us.map_or("not in time".to_owned(), time)) } }
 }
 
@@ -136,7 +136,7 @@ const FROM_MS: i64 = -2_000;
 const TO_MS: i64 = 8_000;
 
 /// Plots the grants over time around the crash of a server. Empty unless there are runs with only that one fault.
-fn around_crash(contest: &Contest<'_>) -> Markup {
+fn around_crash(contest: &Contest<'_>) -> Html {
     let runs = contest.contestants.iter().flat_map(|one| contest.runs_with_faults(one));
     let mut downtimes: Vec<u64> =
         runs.filter_map(single_crash).map(|it| (it.until_us - it.from_us) / 1_000).collect();
@@ -183,7 +183,7 @@ fn grants_around_crash(contest: &Contest<'_>, one: &Contestant<'_>) -> Vec<(f64,
 }
 
 /// Shows how much of the time the lock was held, requested but not granted, or not requested.
-fn shares(contest: &Contest<'_>) -> Markup {
+fn shares(contest: &Contest<'_>) -> Html {
     html! {
         p {
             "The share of the time in which " span.swatch.bs0 {} "a client held the lock, " span.swatch.bs1 {} "clients waited "
@@ -199,7 +199,7 @@ fn shares(contest: &Contest<'_>) -> Markup {
     }
 }
 
-fn time_shares_row(contest: &Contest<'_>, one: &Contestant<'_>) -> Markup {
+fn time_shares_row(contest: &Contest<'_>, one: &Contestant<'_>) -> Html {
     let mut sum = TimeShares::default();
     for run in contest.runs_with_faults(one) {
         sum.held_us += run.measures.time.held_us;
@@ -210,7 +210,7 @@ fn time_shares_row(contest: &Contest<'_>, one: &Contestant<'_>) -> Markup {
     let parts = [sum.held_us, sum.blocked_us].map(|part| part as f64 / all.max(1) as f64);
     html! { tr {
         (lock_heading(one))
-        td.plot { (PreEscaped(bar("held, and waited for in vain", &parts))) }
+        td.plot { (Html::from_already_escaped(bar("held, and waited for in vain", &parts))) }
         td { (share(sum.held_us, all)) }
         td { (share(sum.blocked_us, all)) }
         td { (share(sum.free_us, all)) }

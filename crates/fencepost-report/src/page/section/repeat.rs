@@ -7,9 +7,9 @@ use crate::page::format::{headings, thousands};
 use crate::page::lock_results::LockResults;
 use fencepost_model::Settings;
 use fencepost_sweep::store::StoredRequest;
-use maud::{Markup, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let head = &report.loaded.head;
     // This list has duplicates if several scenarios use the same variant. The table below removes them.
     let variants =
@@ -49,13 +49,13 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// Lists the command for all runs of a lock.
-fn commands(asked: &StoredRequest, record: &LockResults<'_>) -> Markup {
+fn commands(asked: &StoredRequest, record: &LockResults<'_>) -> Html {
     let command = StoredRequest { lock: Some(record.lock.head.variant.clone()), ..asked.clone() }.command();
     html! { dt id=(record.anchor) { (record.name) } dd { code { (command) } } }
 }
 
 /// A table's heading for the row of a lock, which links to the commands for its runs.
-pub(super) fn lock_heading(one: &Contestant<'_>) -> Markup {
+pub(super) fn lock_heading(one: &Contestant<'_>) -> Html {
     html! { th scope="row" { a href={ "#" (one.anchor()) } { (one.name) } } }
 }
 

@@ -7,7 +7,7 @@ use crate::page::format::{capitalised, counted, sentence, thousands};
 use crate::page::short_answer::ShortAnswer;
 use fencepost_explore::grid::{Cell, Column, Failure, GridLock, GridTable, Story};
 use fencepost_sweep::store::quoted;
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// The limit on the bytes of all steppers and pictures in this section. A story beyond it has its command, and its
 /// sentences unless the red cells of an answer need the room.
@@ -47,14 +47,18 @@ fn further_story(cell: &Cell, case: &str) -> Option<Story> {
 }
 
 /// Renders the worst failure with its stepper, and its picture for browsers without JavaScript; nothing if no lock failed.
-pub fn opening(report: &ReportContext<'_>) -> Markup {
+pub fn opening(report: &ReportContext<'_>) -> Html {
     let Some((lock, column, cell, _)) = first_failure(&report.tables) else { return html! {} };
-    let shown = worst_story(report, (lock, column, cell), |whole| html! { (PreEscaped(whole)) });
+    let shown = worst_story(
+        report,
+        (lock, column, cell),
+        |whole| html! { (Html::from_already_escaped(whole.to_owned())) },
+    );
     html! { h2 #failure { a.address href="#failure" { "One failure, step by step" } } (shown) }
 }
 
 /// The runs behind the red cells of the answer come first, so that they get the room for steppers.
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let (.., first, _) = first_failure(&report.tables)?;
     let answer = ShortAnswer::of(report);
     let of_answer = answer.iter().flat_map(ShortAnswer::cases).filter_map(|case| {
@@ -81,22 +85,22 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// Shortens a stored story: without its picture for browsers without JavaScript, and without its stepper if it exceeds `room`.
-fn fitted(whole: &str, room: &mut usize, keeps_sentences: bool) -> Markup {
+fn fitted(whole: &str, room: &mut usize, keeps_sentences: bool) -> Html {
     let story = whole.split_once("<noscript>").map_or(whole, |(story, _)| story);
     let Some(rest) = room.checked_sub(story.len()) else {
         let sentences = story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
-        return html! { @if keeps_sentences { (PreEscaped(sentences)) } p.note { (sentence(NO_ROOM)) } };
+        return html! { @if keeps_sentences { (Html::from_already_escaped(sentences.to_owned())) } p.note { (sentence(NO_ROOM)) } };
     };
     *room = rest;
-    html! { (PreEscaped(story)) }
+    html! { (Html::from_already_escaped(story.to_owned())) }
 }
 
-fn title(id: &str, (lock, column, _): Place<'_>, harm: &str) -> Markup {
+fn title(id: &str, (lock, column, _): Place<'_>, harm: &str) -> Html {
     html! { h3 { a.address href={ "#" (id) } { (lock.name) " · " (column.scenario.title) ": " span.bad { (harm) } } } }
 }
 
 /// Tells a cell's worst failure and lists the others. `show` selects the part of the stored story to show.
-fn worst_story(report: &ReportContext<'_>, place: Place<'_>, show: impl FnOnce(&str) -> Markup) -> Markup {
+fn worst_story(report: &ReportContext<'_>, place: Place<'_>, show: impl FnOnce(&str) -> Html) -> Html {
     let (lock, column, cell) = place;
     let worst = &cell.failures[0];
     let stored = report.loaded.story(&column.scenario.id, &lock.head.variant, worst.seed);
@@ -116,8 +120,8 @@ fn other_story(
     report: &ReportContext<'_>,
     place: Place<'_>,
     story: Story,
-    show: impl FnOnce(&str) -> Markup,
-) -> Markup {
+    show: impl FnOnce(&str) -> Html,
+) -> Html {
     let (lock, column, cell) = place;
     let stored = report.loaded.further_story(&column.scenario.id, &lock.head.variant, story);
     let harm = if let Story::Harm(harm) = story { harm.meaning() } else { "two holders" };
@@ -132,7 +136,7 @@ fn other_story(
     }
 }
 
-fn command(cell: &Cell, failure: &Failure) -> Markup {
+fn command(cell: &Cell, failure: &Failure) -> Html {
     html! {
         dt {
             (failure.harm.word())

@@ -9,9 +9,9 @@ use crate::page::format::{headings, rounded, share, time};
 use crate::page::loaded_run::RunMeasurements;
 use crate::page::plot::{PlotAxis, bar};
 use fencepost_explore::grid::{CellVerdict, Doubt};
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let contest = &report.contest;
     let table = contest.table?;
     if !contest.is_measured() {
@@ -31,7 +31,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
                 @let runs = runs(one, first);
                 (lock_heading(one))
                 td data-label="grants per second" { (rate(&runs).map_or(NOT_MEASURED.to_owned(), rounded)) }
-                td.plot { @if let Some(rate) = rate(&runs) { (PreEscaped(bar("grants per second", &[rate / fastest.max(1e-9)]))) } }
+                td.plot { @if let Some(rate) = rate(&runs) { (Html::from_already_escaped(bar("grants per second", &[rate / fastest.max(1e-9)]))) } }
                 td data-label="idle for each grant" { (idle(&runs).map_or(NOT_MEASURED.to_owned(), time)) }
             } } }
         } }

@@ -5,12 +5,12 @@ use crate::page::ReportContext;
 use crate::page::format::{list, sentence};
 use fencepost_sweep::store::StoredRow;
 use fencepost_sweep::{ConditionResult, PropertyResult, RowStatus};
-use maud::{Markup, html};
+use maud::{Html, html};
 use std::collections::BTreeMap;
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let rows = &report.loaded.rows;
-    let unclear: Vec<Markup> = rows.iter().flat_map(unclear_of).collect();
+    let unclear: Vec<Html> = rows.iter().flat_map(unclear_of).collect();
     let lacking = lacking(rows);
     let faults = faults_not_offered(rows);
     Some(html! {
@@ -30,7 +30,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
     })
 }
 
-fn unclear_of(row: &StoredRow) -> Vec<Markup> {
+fn unclear_of(row: &StoredRow) -> Vec<Html> {
     let name = format!("{}/{}", row.head.scenario, row.head.variant);
     let mut lines = Vec::new();
     for property in row.properties.iter().filter(|one| one.unclear > 0) {

@@ -5,12 +5,12 @@ use crate::page::format::{capitalised, counted, sentence};
 use fencepost_explore::grid::Harm;
 use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
 use fencepost_sweep::{PropertyResult, RowStatus};
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// At most this many results are shown expanded, to keep the page small.
 const MAX_EXPANDED: usize = 12;
 
-pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
+pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let rows = report.loaded.unexpected();
     let (open, rest) = rows.split_at(rows.len().min(MAX_EXPANDED));
     Some(html! {
@@ -30,7 +30,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Markup> {
 }
 
 /// Shows all unexpected results of one scenario variant, with an example run for the first affected property.
-fn finding(row: &StoredRow) -> Markup {
+fn finding(row: &StoredRow) -> Html {
     let head = &row.head;
     let found = row.properties.iter().filter(|property| property.opinion.status() >= RowStatus::Unexpected);
     let found: Vec<&StoredProperty> = found.collect();
@@ -64,7 +64,7 @@ fn finding(row: &StoredRow) -> Markup {
     }
 }
 
-fn explanation(row: &StoredRow, property: &StoredProperty) -> Markup {
+fn explanation(row: &StoredRow, property: &StoredProperty) -> Html {
     let (name, runs) = (&property.property, counted(row.runs, "run"));
     html! {
         @match property.opinion {
@@ -80,7 +80,7 @@ fn explanation(row: &StoredRow, property: &StoredProperty) -> Markup {
     }
 }
 
-fn crashed(row: &StoredRow) -> Markup {
+fn crashed(row: &StoredRow) -> Html {
     html! {
         @if let Some(crash) = &row.first_crash {
             p { strong.bad { "A bug in fencepost ended a run: " } (crash.message) }

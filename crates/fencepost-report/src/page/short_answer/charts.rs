@@ -7,13 +7,13 @@ use fencepost_explore::grid::FaultFamily;
 use fencepost_job::{JobAnswer, LARGEST_DRIFT, RowAnswer, ServerLoss, Tolerated};
 use fencepost_model::Span;
 use fencepost_sweep::store::quoted;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The id of the chart of a lost server.
 pub(super) const LOST_SERVER: &str = "lost-server";
 
 /// One bar for each lock and fault. Each lock has its own scale, because its faults follow its lease.
-pub(super) fn safe_ranges(table: &LockTable<'_>) -> Markup {
+pub(super) fn safe_ranges(table: &LockTable<'_>) -> Html {
     html! { figure.ranges #safe-ranges {
         figcaption {
             strong { "The safe range of each lock" } br;
@@ -35,7 +35,7 @@ pub(super) fn safe_ranges(table: &LockTable<'_>) -> Markup {
 }
 
 /// Each part has its class and its size. The whole bar stands for `whole`.
-fn bar(name: &str, parts: &[(&str, u64)], whole: u64, figure: &str) -> Markup {
+fn bar(name: &str, parts: &[(&str, u64)], whole: u64, figure: &str) -> Html {
     html! { div.range {
         span { (name) }
         span.bar { @for (class, size) in parts {
@@ -65,7 +65,7 @@ fn parts(tolerated: Option<&Tolerated>, tried: u64) -> Vec<(&'static str, u64)> 
 
 /// One bar for each lock, with the time that the table states and the run that it is from. `folder` is that of the stored
 /// run. Empty if no lock was measured.
-pub(super) fn lost_server(job: &JobAnswer, folder: &str) -> Markup {
+pub(super) fn lost_server(job: &JobAnswer, folder: &str) -> Html {
     let losses = job.named().filter_map(|row| Some((&row.name, row.facts.as_ref()?.server_loss.as_ref()?)));
     let losses = Vec::from_iter(losses);
     // The longest outage that ends stays short of those that do not.

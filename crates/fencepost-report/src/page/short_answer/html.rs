@@ -12,21 +12,21 @@ use crate::page::section::{anchor_of_case, class};
 use crate::recipe::INTERFACES;
 use fencepost_explore::grid::GridTable;
 use fencepost_sweep::store::quoted;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 /// The number of columns that a phone can still show. Further locks get further tables.
 const LOCKS_PER_TABLE: usize = 4;
 
 impl ShortAnswer<'_> {
     /// The sentences that follow the headline.
-    pub(in crate::page) fn opening(&self) -> Markup {
+    pub(in crate::page) fn opening(&self) -> Html {
         html! {
             @for paragraph in self.verdict.iter().flat_map(|it| it.reason.lines()) { p.verdict { (sentence(paragraph)) } }
             @for remark in &self.remarks { p.verdict.open { (sentence(remark)) } }
         }
     }
 
-    pub(in crate::page) fn html(&self) -> Markup {
+    pub(in crate::page) fn html(&self) -> Html {
         let folder = folder_of(self.table);
         let lost_server = html! { @if let Some(job) = self.job { (charts::lost_server(job, folder)) } };
         html! { div #answer {
@@ -64,7 +64,7 @@ impl ShortAnswer<'_> {
         [numbers, holders, self.meaning_of_safe()].into_iter().flatten().collect()
     }
 
-    fn html_table(&self) -> Markup {
+    fn html_table(&self) -> Html {
         let grid = &self.grid;
         html! { table.short #harms {
             caption { a.address href="#harms" { (self.question) } }
@@ -94,13 +94,13 @@ fn id_of(heading: &str) -> String {
 }
 
 /// The text of a cell, as a link if it has a `target`.
-fn link(text: &str, tone: Tone, target: Option<String>) -> Markup {
+fn link(text: &str, tone: Tone, target: Option<String>) -> Html {
     let class = (tone != Tone::Neutral).then(|| class(tone));
     html! { a class=[class] href=[target.map(|id| format!("#{id}"))] { (with_units_joined(text, "\u{a0}")) } }
 }
 
 /// A phone has no room for the columns, and shows the `heading` in the cell.
-fn fault_cell(table: &GridTable, heading: &str, cell: &ShortCell<'_>) -> Markup {
+fn fault_cell(table: &GridTable, heading: &str, cell: &ShortCell<'_>) -> Html {
     let target = cell.case.as_ref().and_then(|case| anchor_of_case(table, case));
     html! { td class={ "is-" (class(cell.tone)) } data-label=(heading) {
         (link(&cell.text, cell.tone, target))
@@ -110,7 +110,7 @@ fn fault_cell(table: &GridTable, heading: &str, cell: &ShortCell<'_>) -> Markup 
     } }
 }
 
-fn lock_cell(table: &GridTable, cell: &LockCell) -> Markup {
+fn lock_cell(table: &GridTable, cell: &LockCell) -> Html {
     let target = cell.evidence.as_ref().and_then(|evidence| match evidence {
         Evidence::Run(case) => anchor_of_case(table, case),
         Evidence::ServerLoss => Some(charts::LOST_SERVER.to_owned()),
@@ -120,7 +120,7 @@ fn lock_cell(table: &GridTable, cell: &LockCell) -> Markup {
 
 impl Comparison<'_> {
     /// The table for the locks from this one on, as far as they fit side by side.
-    fn table_from(&self, grid: &GridTable, first: usize) -> Markup {
+    fn table_from(&self, grid: &GridTable, first: usize) -> Html {
         let locks = self.table.locks.iter().skip(first).take(LOCKS_PER_TABLE);
         html! {
             table.short.locks id=[(first == 0).then_some("locks")] {
@@ -137,7 +137,7 @@ impl Comparison<'_> {
         }
     }
 
-    fn html(&self, grid: &GridTable, assumptions: &[String]) -> Markup {
+    fn html(&self, grid: &GridTable, assumptions: &[String]) -> Html {
         html! {
             @for first in (0..self.table.locks.len()).step_by(LOCKS_PER_TABLE) { (self.table_from(grid, first)) }
             p.note {
@@ -153,7 +153,7 @@ impl Comparison<'_> {
 }
 
 impl Code {
-    fn html(&self, number: usize) -> Markup {
+    fn html(&self, number: usize) -> Html {
         html! {
             (heading(&format!("code-{number}"), &self.heading))
             @for (index, (store, code)) in self.recipes.iter().enumerate() {

@@ -5,7 +5,7 @@ use crate::formatting::{distinct, list};
 use crate::page::format::heading;
 use fencepost_job::{JobAnswer, JobKind, OperationEffect, OperationResult, RowAnswer};
 use fencepost_sweep::store::quoted;
-use maud::{Markup, html};
+use maud::{Html, html};
 
 pub(super) const OF_THE_BEST: &str = "Which operations break the recommended lock, and what is the safe way?";
 const SPARES_DATA: &str = "None strikes the data.";
@@ -61,7 +61,7 @@ pub(super) fn all_clear(row: &RowAnswer) -> Option<String> {
 }
 
 /// A table for each lock. `folder` is that of the stored run.
-pub(super) fn html(rows: &[RowAnswer], folder: &str) -> Markup {
+pub(super) fn html(rows: &[RowAnswer], folder: &str) -> Html {
     let tried = Vec::from_iter(rows.iter().filter(|row| !row.operations.is_empty()));
     html! {
         @if !tried.is_empty() {
@@ -85,7 +85,7 @@ pub(super) fn html(rows: &[RowAnswer], folder: &str) -> Markup {
     }
 }
 
-fn entry(folder: &str, row: &str, result: &OperationResult) -> Markup {
+fn entry(folder: &str, row: &str, result: &OperationResult) -> Html {
     html! {
         (result.effect.word())
         @if result.effect != OperationEffect::NoHarm {

@@ -1,6 +1,6 @@
 //! The script and the style of the stepper. A page gets them once, however many runs it shows.
 
-use maud::{Markup, PreEscaped, html};
+use maud::{Html, html};
 
 /// The tag that opens a stepper.
 pub(crate) const FIGURE: &str = "<figure class=\"stepper\">";
@@ -18,17 +18,18 @@ const MODULES: [&str; 9] = [
     include_str!("stepper.js"),
 ];
 
-/// The style for a page with this body; nothing if it has no stepper.
-pub(super) fn style(body: &Markup) -> Markup {
-    html! { @if body.0.contains(FIGURE) { style { (PreEscaped(include_str!("style.css"))) } } }
+pub(super) fn is_in(body: &Html) -> bool {
+    body.clone().into_string().contains(FIGURE)
 }
 
-/// The modules as one script, without their imports and comments; nothing if the body has no stepper.
-pub(super) fn script(body: &Markup) -> Markup {
+pub(super) fn style() -> Html {
+    html! { style { (Html::from_already_escaped_const(include_str!("style.css"))) } }
+}
+
+/// The modules as one script, without their imports and comments.
+pub(super) fn script() -> Html {
     let is_code =
         |line: &&str| !line.is_empty() && !["import ", "/*", "*", "//"].iter().any(|it| line.starts_with(it));
     let lines = MODULES.iter().flat_map(|module| module.lines()).map(str::trim).filter(is_code);
-    html! {
-        @if body.0.contains(FIGURE) { script type="module" { @for line in lines { (PreEscaped(line)) "\n" } } }
-    }
+    html! { script type="module" { @for line in lines { (Html::from_already_escaped_const(line)) "\n" } } }
 }

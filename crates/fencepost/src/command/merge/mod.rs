@@ -6,16 +6,17 @@ mod parts;
 mod try_parts;
 mod verify_parts;
 
-use super::outcome::RequestedReports;
+use super::old_questions::OldQuestions;
+use super::outcome::{RequestedReports, with_lines_of_edits};
 use crate::output::{print, print_stderr, terminal_width};
-use crate::supervisor::CommandStart;
+use crate::supervisor::{CommandStart, Supervision};
 use clap::{Args, ValueEnum};
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::terminal;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::{crowds, stored};
 use fencepost_sweep::store::{Head, merge as merge_parts, open_parts};
-use fencepost_sweep::{Exit, Refused, Summary};
+use fencepost_sweep::{Catalogue, Exit, Refused, StopFlag, Summary, SweepOptions};
 use object_store::Download;
 use std::path::PathBuf;
 
@@ -46,7 +47,11 @@ pub(crate) enum MergeFormat {
     Github,
 }
 
-pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
+pub(crate) fn merge(
+    catalogue: &Catalogue,
+    args: &MergeArgs,
+    supervision: &Supervision,
+) -> Result<Exit, Refused> {
     let github = args.format == MergeFormat::Github;
     let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
     let (urls, mut folders): (Vec<PathBuf>, Vec<PathBuf>) =
@@ -77,12 +82,18 @@ pub(crate) fn merge(args: &MergeArgs) -> Result<Exit, Refused> {
     summary.take_end(finished);
     let (rows, not_repeated) = (&whole.rows, &finished.not_repeated);
     let grid = run.head.asked.grid.then(|| LoadedRun::of(&run)).transpose()?.map(|loaded| loaded.grid);
-    grid.iter().for_each(|grid| print(&format!("{}\n", terminal(grid, terminal_width()))));
-    print(&stored::merged(rows, not_repeated, &summary, parts.len() as u64));
-    print(&crowds::terminal(&run.crowds()?));
-    let verdict = RunVerdict::of(rows, not_repeated, &summary, reports.compare(rows, None));
-    print(&reports.comparison_text(&verdict));
+    let (head, options, stop) = (&run.head, SweepOptions::default(), &StopFlag::new());
+    let questions = OldQuestions { catalogue, head, options, supervision, stop, shows_progress: true };
+    let comparison = reports.compare(head, rows, &reports.old_answers(&questions, rows)?);
+    let verdict = with_lines_of_edits(RunVerdict::of(rows, not_repeated, &summary, comparison));
+    let crowds = run.crowds()?;
+    reports.print_around(&verdict, || {
+        grid.iter().for_each(|grid| print(&format!("{}\n", terminal(grid, terminal_width()))));
+        print(&stored::merged(rows, not_repeated, &summary, parts.len() as u64));
+        print(&crowds::terminal(&crowds));
+    });
     reports.write(&verdict, &run.head.asked.command(), grid.as_ref())?;
     print_stderr(&format!("Stored   {}\n", run.dir.display()));
+    print(&verdict.headline_in_terminal());
     Ok(verdict.summary.exit)
 }

@@ -54,10 +54,11 @@ pub(crate) struct RunArgs {
     /// Compare with a stored run, and exit with 1 if a safety property, a margin or a figure with a floor got worse
     #[arg(long, value_name = "RUN")]
     pub against: Option<String>,
-    /// Update the expectations in scenario files, but do not add violations of safety
+    /// Update the expectations and floors of the scenarios, but do not add violations of safety
     #[arg(long)]
     pub accept: bool,
-    /// Like `--accept`, but also accept safety violations outside the claims of the lock
+    /// Like `--accept`, but also accept safety violations outside the claims of the lock, broken floors, and whatever
+    /// fails `--against`
     #[arg(long)]
     pub accept_weaker: bool,
     /// Store the run in `reports` [default: with `--grid`, or if that folder or

@@ -14,7 +14,7 @@ use fencepost_sweep::{Catalogue, NotRepeated, Refused, Selection, StopFlag, Summ
 const FINDINGS: usize = 3;
 
 /// Aims the faults of each selected variant, and stores what that finds.
-pub(super) fn search(
+pub(in crate::command) fn search(
     catalogue: &Catalogue,
     (selection, sweep): (&Selection, SweepOptions),
     supervision: &Supervision,

@@ -1,13 +1,13 @@
 //! `fencepost run`: runs scenarios and checks the results against their expectations.
 
+mod accept;
 pub(crate) mod args;
-mod expectations;
-mod floors;
-mod grid;
+pub(super) mod grid;
 mod metrics;
 mod time_taken;
 
-use super::outcome::{RequestedReports, SweepResults, write_page};
+use super::old_questions::OldQuestions;
+use super::outcome::{RequestedReports, SweepResults, with_lines_of_edits, write_page};
 use super::shared_args::runtime;
 use super::storage::Storage;
 use super::{Outcome, select_with};
@@ -20,9 +20,11 @@ use crate::scheduler::PartitionArg;
 use crate::stopwatch::Stopwatch;
 use crate::supervisor::Supervision;
 use crate::typed_command::quoted_path;
+use accept::Accepting;
 use args::{RunArgs, RunFormat};
 use fencepost_model::UnusedValue;
 use fencepost_report::ci::RunVerdict;
+use fencepost_report::formatting::distinct;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::unused::notes as unused_notes;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, crowds, json};
@@ -44,6 +46,11 @@ pub(crate) fn run(catalogue: &Catalogue, args: &RunArgs, supervision: &Supervisi
     }
     if args.contention.is_some() {
         ask_for_crowds(&mut selection)?;
+    }
+    let files = selection.scenarios.iter().filter_map(|chosen| chosen.scenario.designs.as_ref());
+    for note in distinct(files.flat_map(|file| &file.notes)).into_iter().filter(|_| !supervision.is_restart())
+    {
+        print_stderr(&format!("note: {note}\n"));
     }
     prepare(catalogue, args, selection, supervision)?.execute(catalogue, supervision)
 }
@@ -68,6 +75,16 @@ struct PreparedRun {
     head: Head,
 }
 
+/// The results of all runs and searches.
+struct JudgedRun {
+    results: SweepResults,
+    rows: Vec<StoredRow>,
+    /// The rows of the baseline's changed scenarios.
+    old_answers: Vec<StoredRow>,
+    /// `None` unless an output is read from the stored run.
+    loaded: Option<LoadedRun>,
+}
+
 fn prepare(
     catalogue: &Catalogue,
     args: RunArgs,
@@ -85,6 +102,7 @@ fn prepare(
     let reports = RequestedReports::new(args.junit.as_deref(), github, args.against.as_deref())?;
     let asked = StoredRequest { grid: args.grid, ask: args.ask, ..StoredRequest::of(&args.request(), seeds) };
     let head = Head::of(catalogue, &selection, asked, partition, runtime, &supervision.began().at());
+    let head = head.with_questions(&selection);
     args.monitoring.check()?;
     check_writable(OutputKind::Page, args.html.as_deref())?;
     check_writable(OutputKind::Page, args.contention.as_deref())?;
@@ -116,19 +134,19 @@ impl PreparedRun {
         results.crowds =
             measure_crowds(catalogue, &self.selection, self.options, &stop).map_err(ReplayError::Internal)?;
         store.map(|store| store.store_crowds(&results.crowds)).transpose()?;
-        if stop.is_raised() && !results.summary.stopped {
-            let swept = Summary { stopped: true, ..results.summary.clone() };
-            results.summary.take_runs(&swept);
-        }
+        note_stop(&mut results.summary, &stop);
         let loaded = storage.as_ref().map(|it| self.close(it, &mut results, &stop)).transpose()?.flatten();
         if self.options.measure {
             self.args.monitoring.write(&metrics::monitored(&self.selection, &results.rows))?;
         }
-        let exit = self.report(catalogue, results, loaded, storage.as_ref())?;
-        if self.args.grid && !self.args.quiet {
-            print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
-        }
-        Ok(exit)
+        let of_sweep = |row| StoredRow::of(row, &self.head, &StoredTextRenderer);
+        let rows =
+            loaded.as_ref().map_or_else(|| results.rows.iter().map(of_sweep).collect(), |it| it.rows.clone());
+        let (head, options, shows_progress) = (&self.head, self.options, !self.args.quiet);
+        let questions = OldQuestions { catalogue, head, options, supervision, stop: &stop, shows_progress };
+        let old_answers = self.reports.old_answers(&questions, &rows)?;
+        note_stop(&mut results.summary, &stop);
+        self.report(catalogue, JudgedRun { results, rows, old_answers, loaded }, storage.as_ref(), &watch)
     }
 
     fn search(
@@ -141,7 +159,7 @@ impl PreparedRun {
         if !self.args.grid {
             return Ok(());
         }
-        let progress = Progress::counting("searches", !self.args.quiet);
+        let progress = Progress::with_lines("searches", !self.args.quiet);
         grid::search(catalogue, (&self.selection, self.options), supervision, stop, store, &progress)
     }
 
@@ -164,8 +182,8 @@ impl PreparedRun {
         let mut table =
             SweepReport::new(verbosity(&self.args)).with_titles(&self.selection).asking(self.args.ask);
         let (mut rows, mut not_repeated, mut taken) = (Vec::new(), Vec::new(), TimeTaken::default());
-        let mut unused = Vec::new();
-        let progress = Progress::start(!self.args.quiet);
+        let (mut unused, mut held_back) = (Vec::new(), String::new());
+        let progress = Progress::with_lines("runs", !self.args.quiet);
         let summary = sweep_and_store(catalogue, &self.selection, self.options, stop, store, &mut |event| {
             match event {
                 RunEvent::Progress { done, of } => progress.set_position(*done, *of),
@@ -188,7 +206,9 @@ impl PreparedRun {
                 _ if self.args.grid && !self.args.verbose => String::new(),
                 _ => table.handle_event(event),
             };
-            if !text.is_empty() {
+            if self.args.against.is_some() && !is_data {
+                held_back += &text;
+            } else if !text.is_empty() {
                 progress.suspend(|| if is_data { print_data(&text) } else { print(&text) });
             }
             if is_stdout_closed() {
@@ -200,7 +220,7 @@ impl PreparedRun {
         if !self.args.quiet && !self.args.grid {
             print_stderr(&taken.describe(&self.args, self.options.threads(), &summary, took));
         }
-        SweepResults { rows, not_repeated, summary, crowds: Vec::new() }
+        SweepResults { rows, not_repeated, summary, crowds: Vec::new(), held_back }
     }
 
     /// The values without an effect on this row, each with its file and variant. Shipped scenarios run many locks
@@ -227,35 +247,38 @@ impl PreparedRun {
         self.args.accept || self.args.accept_weaker
     }
 
-    /// Writes the results into the expectations and the floors of each scenario file.
-    fn accept(&self, catalogue: &Catalogue, rows: &mut [StoredRow]) -> Result<(), Refused> {
-        let accept = if self.args.accept_weaker { Accept::Weaker } else { Accept::Stronger };
-        let comparison = self.reports.compare(rows, self.head.partition);
-        let by_scenario = rows.chunk_by_mut(|one, next| one.head.scenario == next.head.scenario);
-        for (rows, chosen) in by_scenario.zip(&self.selection.scenarios) {
-            expectations::accept(catalogue, &chosen.scenario, rows, self.args.accept_weaker)?;
-            floors::accept(catalogue, &chosen.scenario, rows, (accept, comparison.as_ref()))?;
-        }
-        Ok(())
+    /// Writes the results into the expectations and the floors of each scenario.
+    fn accept(&self, catalogue: &Catalogue, run: &mut JudgedRun) -> Result<(), Refused> {
+        let how = if self.args.accept_weaker { Accept::Weaker } else { Accept::Stronger };
+        let comparison = self.reports.compare(&self.head, &run.rows, &run.old_answers);
+        let accepting =
+            Accepting { catalogue, asked: &self.head.asked, how, comparison: comparison.as_ref() };
+        let by_scenario = run.rows.chunk_by_mut(|one, next| one.head.scenario == next.head.scenario);
+        by_scenario
+            .zip(&self.selection.scenarios)
+            .try_for_each(|(rows, it)| accepting.accept(&it.scenario, rows))
     }
 
     /// Updates the expectations, judges the run, and writes every output that states its result.
     fn report(
         &self,
         catalogue: &Catalogue,
-        results: SweepResults,
-        mut loaded: Option<LoadedRun>,
+        mut run: JudgedRun,
         storage: Option<&Storage>,
-    ) -> Result<Exit, Refused> {
-        let of_sweep =
-            || results.rows.iter().map(|row| StoredRow::of(row, &self.head, &StoredTextRenderer)).collect();
-        let mut rows: Vec<StoredRow> = loaded.as_ref().map_or_else(of_sweep, |loaded| loaded.rows.clone());
+        watch: &Stopwatch,
+    ) -> Outcome {
         if self.accepts() {
-            self.accept(catalogue, &mut rows)?;
-            loaded.iter_mut().for_each(|loaded| loaded.rows.clone_from(&rows));
+            self.accept(catalogue, &mut run)?;
+            let exit = Summary::judged(&run.rows, &run.results.summary, None).exit;
+            storage.map(|it| it.store.update_expectations(&run.rows, exit)).transpose()?;
         }
-        let comparison = self.reports.compare(&rows, self.head.partition);
-        let verdict = RunVerdict::of(&rows, &results.not_repeated, &results.summary, comparison);
+        let JudgedRun { results, rows, old_answers, mut loaded } = run;
+        let comparison = self.reports.compare(&self.head, &rows, &old_answers);
+        if let Some(loaded) = &mut loaded {
+            (loaded.rows, loaded.old_answers) = (rows.clone(), old_answers);
+        }
+        let verdict =
+            with_lines_of_edits(RunVerdict::of(&rows, &results.not_repeated, &results.summary, comparison));
         let with_grid = loaded.as_ref().filter(|_| self.args.grid);
         let crowds = if self.args.quiet { String::new() } else { crowds::terminal(&results.crowds) };
         if self.is_json() {
@@ -266,16 +289,23 @@ impl PreparedRun {
             print_data(&verdict.json_line());
             print_stderr(&(crowds + &self.reports.comparison_text(&verdict)));
         } else {
-            match with_grid {
-                Some(loaded) => grid::show(&self.args, loaded, &results.not_repeated, &verdict.summary),
-                None => print(&crowds),
-            }
-            print(&self.reports.comparison_text(&verdict));
+            self.reports.print_around(&verdict, || {
+                print(&results.held_back);
+                match with_grid {
+                    Some(loaded) => grid::show(&self.args, loaded, &results.not_repeated, &verdict.summary),
+                    None => print(&crowds),
+                }
+            });
         }
         self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?;
         if let Some(storage) = storage {
             self.announce(catalogue, storage, loaded.as_ref())?;
         }
+        if self.args.grid && !self.args.quiet {
+            print_stderr(&format!("{:.1} s\n", watch.elapsed().as_secs_f64()));
+        }
+        let print_end = if self.is_json() { print_stderr } else { print };
+        print_end(&verdict.headline_in_terminal());
         Ok(verdict.summary.exit)
     }
 
@@ -300,6 +330,13 @@ impl PreparedRun {
         write_page(catalogue, loaded, baseline.as_ref(), named, folder)?;
         let second = args.contention.as_deref().filter(|_| args.html.is_some());
         second.map_or(Ok(()), |path| write_page(catalogue, loaded, baseline.as_ref(), Some(path), None))
+    }
+}
+
+fn note_stop(summary: &mut Summary, stop: &StopFlag) {
+    if stop.is_raised() && !summary.stopped {
+        let swept = Summary { stopped: true, ..summary.clone() };
+        summary.take_runs(&swept);
     }
 }
 

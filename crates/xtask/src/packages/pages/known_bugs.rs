@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::Row;
 use super::lanes::lanes;
@@ -24,7 +24,7 @@ enum Detection {
 }
 
 impl Detection {
-    fn label(self) -> Markup {
+    fn label(self) -> Html {
         let (class, mark, text) = match self {
             Detection::Found => ("good", "✓", "found"),
             Detection::Unconfirmed => ("open", "△", "found, but the fixed version is unclear"),
@@ -83,11 +83,11 @@ fn median(values: impl Iterator<Item = f64>) -> f64 {
     (middle(values.len()) + middle(values.len().saturating_sub(1))) / 2.0
 }
 
-fn bug(keys: &CaseKeys) -> Markup {
+fn bug(keys: &CaseKeys) -> Html {
     prose(if let Bugs::Known(bug) = &keys.bug { bug } else { "" })
 }
 
-fn figures(rows: &[Row]) -> Markup {
+fn figures(rows: &[Row]) -> Html {
     let found = |judge: fn(&Row) -> Judgement, only_new: bool| {
         let rows: Vec<&Row> = rows.iter().filter(|row| !(only_new && row.case.keys.seen_before)).collect();
         let found = rows.iter().filter(|row| judge(row).detection == Detection::Found);
@@ -115,7 +115,7 @@ fn expected<'a>(row: &'a Row) -> Option<&'a Finding> {
 }
 
 /// Shows one found bug: of those whose story is whole and marks the damage, that with the fewest steps.
-fn example(rows: &[Row]) -> Markup {
+fn example(rows: &[Row]) -> Html {
     let found = rows.iter().filter(|row| latest(row).detection == Detection::Found);
     let is_whole = |it: &Finding| {
         let has_damage = it.is_harm && it.story.iter().any(|step| step.wrong.is_some());
@@ -133,7 +133,7 @@ fn example(rows: &[Row]) -> Markup {
     }
 }
 
-fn method(rows: &[Row]) -> Markup {
+fn method(rows: &[Row]) -> Html {
     let runs = || rows.iter().flat_map(|row| row.result.latest.values());
     let cores: BTreeSet<usize> = runs().map(|run| run.cores).collect();
     let cores: Vec<String> = cores.into_iter().map(|cores| count(cores, "core")).collect();
@@ -162,7 +162,7 @@ fn method(rows: &[Row]) -> Markup {
 }
 
 /// The title and the body of the page.
-pub fn index(rows: &[Row]) -> (&'static str, Markup) {
+pub fn index(rows: &[Row]) -> (&'static str, Html) {
     let groups = [
         (
             false,
@@ -198,7 +198,7 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
     ("Does fencepost find known bugs?", body)
 }
 
-fn table_row(row: &Row) -> Markup {
+fn table_row(row: &Row) -> Html {
     let (keys, fixed) = (&row.case.keys, row.run("fixed"));
     let (latest, first) = (latest(row), first(row));
     let result = html! {
@@ -222,7 +222,7 @@ fn table_row(row: &Row) -> Markup {
 }
 
 /// The source of a bug, and the labels by which its runs are judged.
-fn details(row: &Row) -> Markup {
+fn details(row: &Row) -> Html {
     let (keys, fixed) = (&row.case.keys, row.run("fixed"));
     html! {
         details {

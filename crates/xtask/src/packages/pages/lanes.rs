@@ -1,11 +1,11 @@
 //! The diagram of one run.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use crate::packages::result::Step;
 
 /// Draws a story with one column for each copy and server, and time going down.
-pub fn lanes(story: &[Step]) -> Markup {
+pub fn lanes(story: &[Step]) -> Html {
     let is_copy = |who: &str| who.strip_prefix('w').is_some_and(|number| number.parse::<u32>().is_ok());
     let mut lanes: Vec<&str> = story.iter().map(|step| step.who.as_str()).collect();
     lanes.sort_by_key(|who| (!is_copy(who), *who));

@@ -1,6 +1,6 @@
 //! The section about lock libraries on the page of new bugs. It counts in none of the figures about `try`.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::parts::{columns, prose};
 
@@ -120,7 +120,7 @@ const LIBRARY_BUGS: &[LibraryBug] = &[
     },
 ];
 
-pub fn section() -> Markup {
+pub fn section() -> Html {
     html! {
         section id="libraries" {
             h2 { (LIBRARY_BUGS.len()) " confirmed bugs in the lock libraries that " code { "verify" } " tested" }

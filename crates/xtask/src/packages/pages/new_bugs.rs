@@ -1,6 +1,6 @@
 //! The page about current releases, and the bugs that were found in them.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::parts::{cards, cell, columns, count, package, packages, prose};
 use super::{Row, library_bugs};
@@ -34,7 +34,7 @@ fn judgements<'a>(row: &'a Row) -> Vec<(&'a str, &'static str, &'a str)> {
 }
 
 /// The title and the body of the page.
-pub fn index(rows: &[Row]) -> (&'static str, Markup) {
+pub fn index(rows: &[Row]) -> (&'static str, Html) {
     let bugs: Vec<(&Row, &NewBug)> =
         rows.iter().flat_map(|row| row.case.new_bugs().iter().map(move |bug| (row, bug))).collect();
     let found = bugs.iter().filter(|(row, bug)| is_found(row, bug)).count();
@@ -86,15 +86,15 @@ fn is_found(row: &Row, bug: &NewBug) -> bool {
     row.run("current").report.findings.iter().any(|it| it.is(&bug.finding))
 }
 
-fn description(row: &Row, bug: &NewBug) -> Markup {
+fn description(row: &Row, bug: &NewBug) -> Html {
     html! { (prose(&bug.summary)) @if !is_found(row, bug) { " " b { "fencepost missed this bug." } } }
 }
 
-fn report(bug: &NewBug) -> Markup {
+fn report(bug: &NewBug) -> Html {
     prose(bug.report.as_deref().unwrap_or("none found"))
 }
 
-fn table_row(row: &Row) -> Markup {
+fn table_row(row: &Row) -> Html {
     let run = row.run("current");
     let verdict = html! {
         @match run.verdict {
@@ -117,7 +117,7 @@ fn table_row(row: &Row) -> Markup {
     }
 }
 
-fn findings(row: &Row) -> Markup {
+fn findings(row: &Row) -> Html {
     html! {
         @for (name, judgement, why) in judgements(row) {
             div { code { (name) } ": " (judgement) ". " (prose(why)) }
@@ -125,7 +125,7 @@ fn findings(row: &Row) -> Markup {
     }
 }
 
-fn reproduction(row: &Row, bug: &NewBug) -> Markup {
+fn reproduction(row: &Row, bug: &NewBug) -> Html {
     html! {
         details {
             summary { (bug.reproduction) }

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use maud::{DOCTYPE, Markup, PreEscaped, html};
+use maud::{DOCTYPE, Html, html};
 
 use super::Row;
 
 /// A whole page, without scripts.
-pub fn document(title: &str, body: &Markup) -> String {
+pub fn document(title: &str, body: &Html) -> String {
     let page = html! {
         (DOCTYPE)
         html lang="en" {
@@ -16,7 +16,7 @@ pub fn document(title: &str, body: &Markup) -> String {
                 meta name="viewport" content="width=device-width, initial-scale=1";
                 title { (title) }
                 link rel="icon" href="data:,";
-                style { (PreEscaped(include_str!("style.css"))) }
+                style { (Html::from_already_escaped_const(include_str!("style.css"))) }
             }
             body { main { h1 { (title) } (body) } }
         }
@@ -26,7 +26,7 @@ pub fn document(title: &str, body: &Markup) -> String {
 }
 
 /// A text in which backticks mark code, and web addresses are links.
-pub fn prose(text: &str) -> Markup {
+pub fn prose(text: &str) -> Html {
     html! {
         @for (index, part) in text.split('`').enumerate() {
             @if index % 2 == 1 { code { (part) } } @else {
@@ -42,22 +42,22 @@ pub fn prose(text: &str) -> Markup {
 }
 
 /// The figures at the top of a page, each with its meaning.
-pub fn cards(figures: &[(String, String)]) -> Markup {
+pub fn cards(figures: &[(String, String)]) -> Html {
     html! { div.answers { @for (figure, meaning) in figures { div.card { b { (figure) } (meaning) } } } }
 }
 
 /// The header of a table.
-pub fn columns(names: &[&str]) -> Markup {
+pub fn columns(names: &[&str]) -> Html {
     html! { thead { tr { @for name in names { th scope="col" { (name) } } } } }
 }
 
 /// A cell that links to its case's stored result. On a phone, the label stands before it.
-pub fn cell(row: &Row, label: &str, content: &Markup) -> Markup {
+pub fn cell(row: &Row, label: &str, content: &Html) -> Html {
     html! { td data-label=(label) { a href=(row.file()) { (content) } } }
 }
 
 /// The first cell of a row.
-pub fn package(row: &Row, versions: &str) -> Markup {
+pub fn package(row: &Row, versions: &str) -> Html {
     let package = &row.case.package;
     html! {
         a href=(package.repository) { (package.name) } " " (versions)

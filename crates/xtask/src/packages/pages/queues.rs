@@ -1,6 +1,6 @@
 //! The page about what job queues and schedulers do after a kill, in a pause and in a deployment.
 
-use maud::{Markup, html};
+use maud::{Html, html};
 
 use super::Row;
 use super::parts::{cards, cell, columns, count, package, packages, prose};
@@ -38,7 +38,7 @@ enum Fate {
 
 impl Fate {
     /// A text with a symbol and a style of its own, so that colour is not the only cue.
-    fn label(self, text: &str) -> Markup {
+    fn label(self, text: &str) -> Html {
         let (class, mark) = match self {
             Fate::Kept => ("good", "✓"),
             Fate::Repeated => ("open", "△"),
@@ -181,7 +181,7 @@ fn is_scheduler(row: &Row) -> bool {
 }
 
 /// The title and the body of the page.
-pub fn index(rows: &[Row]) -> (&'static str, Markup) {
+pub fn index(rows: &[Row]) -> (&'static str, Html) {
     let queues: Vec<Answers> =
         rows.iter().filter(|it| !is_scheduler(it)).map(|it| Answers(it.run("current"))).collect();
     let share = |is_counted: fn(&&Answers) -> bool| {
@@ -228,7 +228,7 @@ pub fn index(rows: &[Row]) -> (&'static str, Markup) {
     ("What job queues and schedulers do when something goes wrong", body)
 }
 
-fn table_row(row: &Row, names: &[&str]) -> Markup {
+fn table_row(row: &Row, names: &[&str]) -> Html {
     let (keys, run) = (&row.case.keys, row.run("current"));
     let answers = Answers(run);
     let answers = [answers.kill(), answers.recovery(), answers.pause(), answers.deployment()];
