@@ -42,6 +42,8 @@ fn head() -> Head {
         settings.set("ttl", SettingValue::Span(Span::from_secs(2)));
         settings.set("number", SettingValue::Number(index as u64));
         RowHead {
+            question: None,
+            design: None,
             scenario: (*scenario).to_owned(),
             variant: VARIANTS[index].to_owned(),
             lock: format!("lock-{index}"),
@@ -175,6 +177,7 @@ fn loaded_with(scenarios: &[&str], variants: &[usize], is_searched: bool) -> Loa
     let rows = counted.finish(false);
     let grid = Grid::of(&head, &rows, harms);
     LoadedRun {
+        old_answers: Vec::new(),
         crowds: Vec::new(),
         answer: None,
         head,
