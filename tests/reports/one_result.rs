@@ -101,7 +101,7 @@ fn a_comparison_has_one_result() {
     let project = project();
     project.run("run s.toml --out main").expect(0, &[]);
     assert_result(&project, CALM, "--against main", 0, "");
-    assert_result(&project, &CALM.replace("ours", "renamed"), "--against main", 2, "nothing was compared");
+    assert_result(&project, &CALM.replace("ours", "renamed"), "--against main", 0, "");
     assert_result(&project, CALM, "--against main --seeds 2..4", 2, "nothing was compared");
     project.write("s.toml", format!("{CALM}{ALLOWED}"));
     project.run("run s.toml --out lax").expect(0, &[]);

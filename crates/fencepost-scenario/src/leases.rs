@@ -1,7 +1,7 @@
 //! Turns times such as `"1.5 leases"` into those of each variant.
 
 use crate::section::{Section, Value};
-use crate::{Diagnostics, Scenario, Vocabulary, faults, keys, times, workload};
+use crate::{Diagnostics, Scenario, Vocabulary, faults, keys, read, times, workload};
 use fencepost_model::Span;
 use toml::Spanned;
 use toml::de::{DeTable, DeValue};
@@ -10,16 +10,14 @@ use toml::de::{DeTable, DeValue};
 pub(crate) const TIMED_KEYS: [&str; 3] = ["length", "fault", "workload"];
 /// The length of `1 lease` for a lock that has none.
 const WITHOUT_LEASE: Span = Span::from_secs(10);
-/// No time in a scenario has more leases, however short they are.
-const MOST_LEASES: f64 = 1e6;
 
 /// The time that a text such as `-1.5 leases` stands for, as text; `None` for any other text.
 pub(crate) fn in_seconds(text: &str, lease: Option<Span>) -> Option<String> {
     let text = text.trim().to_lowercase();
     let number = text.strip_suffix("leases").or_else(|| text.strip_suffix("lease"))?;
-    let leases: f64 = number.trim_end().parse().ok().filter(|it: &f64| it.abs() <= MOST_LEASES)?;
-    let nanos = leases * lease.unwrap_or(WITHOUT_LEASE).0 as f64;
-    Some(times::signed(nanos.round() as i64))
+    let ten_thousandths = read::millionths(&format!("{number}%"))?;
+    let nanos = i128::from(ten_thousandths) * i128::from(lease.unwrap_or(WITHOUT_LEASE).0) / 10_000;
+    Some(times::signed(nanos.try_into().ok()?))
 }
 
 /// A file's table with each time in leases replaced by its value for this lease. All values keep their positions.

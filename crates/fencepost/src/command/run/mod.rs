@@ -217,7 +217,7 @@ impl PreparedRun {
         });
         let took = progress.finish();
         print_stderr(&unused_notes(unused.iter().map(|(path, variant, it)| (&**path, &**variant, it))));
-        if !self.args.quiet && !self.args.grid {
+        if !self.args.quiet && !self.args.grid && self.args.against.is_none() {
             print_stderr(&taken.describe(&self.args, self.options.threads(), &summary, took));
         }
         SweepResults { rows, not_repeated, summary, crowds: Vec::new(), held_back }
