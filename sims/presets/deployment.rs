@@ -18,8 +18,8 @@ pub(super) const PERSISTENCE: PresetOption = option! {
     /// not an option of the library: what survives a restart of the server
     "persistence" = "none", SettingKind::Word(&[
         ("none", "nothing, or only snapshots"),
-        ("aof-everysec", "everything but the last second (`appendfsync everysec`)"),
-        ("aof-always", "every write survives a restart, as with `appendfsync always`"),
+        ("aof-everysec", "everything but the last second (`appendonly yes` with `appendfsync everysec`)"),
+        ("aof-always", "every write survives a restart, as with `appendonly yes` and `appendfsync always`"),
     ]) => "persistence"
 };
 

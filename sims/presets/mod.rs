@@ -57,6 +57,10 @@ const OWN_KEY: &str = "if the client retries an acquire whose first attempt succ
 const DATA_CUT_OFF: &str =
     "an outage that also cuts off the data, as in the same Redis, can delay a write past the lease";
 
+/// A caveat shown to users, about libraries that give up a release.
+const LOST_RELEASE: &str =
+    "after a release that fails, the key stays until it expires; the model deletes it in the background";
+
 /// A caveat shown to users: unlike the libraries, the model cleans up after an unanswered acquire.
 const AFTER_UNKNOWN: &str = "after an acquire without an answer, the library raises an error and the key stays \
                              until it expires; the model deletes it in the background";

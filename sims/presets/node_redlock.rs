@@ -2,7 +2,7 @@
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, on_independent_servers};
 use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, time_if_set, version};
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span, VERSION};
 
@@ -56,6 +56,7 @@ pub(super) const PRESET: Preset = Preset {
         "all attempts of an acquire write one value. Version 5 releases only after the last, and version 4 after each",
         "locking several resources at once",
         Preset::MAY_HIDE_HARM,
+        LOST_RELEASE,
         DATA_CUT_OFF,
         "in version 4, a release that arrives after a reconnect can delete the key of a later attempt",
     ],

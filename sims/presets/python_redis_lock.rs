@@ -6,7 +6,7 @@ use super::redis_py::{
     BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, expiry_warning,
     retries_hint, with_expiry, without_expiry,
 };
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF, OWN_KEY};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE, OWN_KEY};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
@@ -47,6 +47,7 @@ pub(super) const PRESET: Preset = Preset {
         "a waiting client that is not woken asks again after `expire`; in the model, when the key expires",
         "a lock that is given an `id` counts as held from the beginning",
         Preset::MAY_HIDE_HARM,
+        LOST_RELEASE,
         "an error reply, such as `READONLY` after a failover, ends the renewal whatever `retries` says",
         DATA_CUT_OFF,
     ],

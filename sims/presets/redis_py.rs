@@ -2,7 +2,7 @@
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, polls_every, time_if_set, version};
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF, OWN_KEY};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE, OWN_KEY};
 use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, SettingValue, Settings,
@@ -45,6 +45,7 @@ pub(super) const PRESET: Preset = Preset {
         PAUSES_GROW,
         "`extend` adds to the time that is left, unless told otherwise; in the model it starts a new lease",
         Preset::MAY_HIDE_HARM,
+        LOST_RELEASE,
         DATA_CUT_OFF,
     ],
 };

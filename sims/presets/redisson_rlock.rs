@@ -1,8 +1,8 @@
 //! `RLock` of Redisson, as `RedissonClient.getLock` gives it.
 
-use super::AFTER_UNKNOWN;
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, NO_TIMEOUT, TIME, as_timeout, time_if_set, version};
+use super::{AFTER_UNKNOWN, LOST_RELEASE};
 use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, Settings, Span, VERSION,
@@ -50,8 +50,6 @@ pub(super) const PRESET: Preset = Preset {
     warnings,
     not_modelled: &[
         AFTER_UNKNOWN,
-        "before 3.37, and with replicas, the library also retries an acquire. That can count twice, so that the key \
-         outlasts `unlock`; the model never retries one",
         "when the last replica has gone, the library needs about 3 s to stop waiting for it; the model stops at once",
         "a retried unlock counts only once in the library; in the model a release without an answer releases all \
          nested holds",
@@ -61,6 +59,7 @@ pub(super) const PRESET: Preset = Preset {
          waits for one",
         "after a restart of the server, the library may need seconds to reconnect; the model does so at once",
         Preset::MAY_HIDE_HARM,
+        LOST_RELEASE,
         "the lock belongs to a thread, so a late `unlock` can free the next lock of that thread",
         "the pauses between retries are random and grow, so the last retry in time may come sooner",
     ],
@@ -79,7 +78,11 @@ const LIBRARY_VERSION: PresetOption = version(
 fn warnings(options: &Settings) -> Vec<String> {
     let ends = "before 3.44 the watchdog stops after its first failed renewal, without an error: use a newer version";
     let is_watched = time_if_set(options, "leaseTime").is_none();
-    if is_watched && options.word(VERSION) == "3.0" { vec![ends.to_owned()] } else { Vec::new() }
+    let counts_twice = "before 3.37, and with replicas, the library retries an acquire that got no answer. That can count \
+                        twice, so that the key outlasts `unlock` and blocks everybody; the model never retries one";
+    let is_old = options.word(VERSION) == "3.0";
+    let warnings = [(is_watched && is_old, ends), (is_old || options.number("replicas") > 0, counts_twice)];
+    warnings.iter().filter(|(applies, _)| *applies).map(|(_, text)| (*text).to_owned()).collect()
 }
 
 /// The watchdog's timer fires at the next tick of a wheel. `ServiceManager.initTimer` chooses a tick of at most this length.

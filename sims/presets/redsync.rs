@@ -2,7 +2,7 @@
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, on_independent_servers};
 use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, time_if_set};
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF};
+use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
@@ -45,6 +45,7 @@ pub(super) const PRESET: Preset = Preset {
         "after a failed attempt, the library waits until each server has released; the model does not",
         "`WithFailFast`, `WithShufflePools` and `WithSetNXOnExtend`",
         Preset::MAY_HIDE_HARM,
+        LOST_RELEASE,
         DATA_CUT_OFF,
     ],
 };

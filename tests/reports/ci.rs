@@ -76,7 +76,9 @@ fn a_newly_allowed_violation_is_a_warning_against_the_baseline() {
         .replace("mine = [\"exclusive-belief\"]", allowed);
     project.write(FILE, wider);
     project.run("run sleep").expect(0, &[]);
-    project.run("run sleep --against before").expect(0, &["Passed with 1 warning", "`exclusive-effect` may now break"]);
+    project
+        .run("run sleep --against before")
+        .expect(0, &["Passed with 1 warning", "`exclusive-effect` may now break"]);
 }
 
 #[test]

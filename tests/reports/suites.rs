@@ -142,3 +142,26 @@ fn the_shipped_suite_passes_and_notices_a_missing_gate() {
     replace(&project, "scenarios/team/designs.toml", "gate = \"if-version\"", "");
     project.run("run gc-pause").expect(1, &["gc-pause/stock"]);
 }
+
+#[test]
+fn a_clean_result_counts_lost_locks_and_names_the_gaps_of_a_preset() {
+    let project = TempProject::new();
+    let scenario = "title = 't'\nseeds = 2\nlength = '10s'\nclients.count = 1\nlock = 'redis'\nsettings = { ttl = '4s', renew = '1s' }\n\
+        workload = { hold = '5s', per-owner = 2, obeys-deadline = false }\n";
+    project.write("s.toml", scenario);
+    let calm = project.run("run s.toml").expect(0, &[]);
+    assert!(!calm.contains("lost its lock") && !calm.contains("not modelled"), "{calm}");
+    project.write("s.toml", format!("{scenario}fault = [{{ at = '2s', restart = {{ who = 'server' }} }}]"));
+    project.run("run s.toml --ask").expect(0, &["a living holder lost its lock 2 times"]);
+    project.write("s.toml", scenario.replace("'redis'", "{ preset = 'redisson-rlock', version = '3.10.3' }"));
+    project.run("run s.toml").expect(0, &["not modelled: after a release that fails", "retries an acquire"]);
+}
+
+#[test]
+fn set_takes_a_version_as_a_file_does() {
+    let verify = |version: &str| {
+        TempProject::new().run(&format!("verify redisson --effort 0.01 --set version={version}"))
+    };
+    assert!(verify("3.10.3").code <= 2);
+    verify("2.15").expect(254, &["cannot take"]);
+}

@@ -35,6 +35,7 @@ impl Waits {
             ClientEvent::BeliefEnded { why: BeliefEnd::DeadlinePassed, .. } => {
                 self.figures.deadline_stops += 1
             }
+            ClientEvent::BeliefEnded { why: BeliefEnd::Lost, .. } => self.figures.lost_locks += 1,
             _ => {}
         }
     }

@@ -20,6 +20,8 @@ pub struct WorkFigures {
     pub longest_wait: Span,
     /// The number of times that a holder stopped because it had checked its deadline.
     pub deadline_stops: u64,
+    /// The number of times that a holder was told that it had lost the lock.
+    pub lost_locks: u64,
 }
 
 impl WorkFigures {
@@ -31,5 +33,6 @@ impl WorkFigures {
         self.failed_acquires += other.failed_acquires;
         self.longest_wait = self.longest_wait.max(other.longest_wait);
         self.deadline_stops += other.deadline_stops;
+        self.lost_locks += other.lost_locks;
     }
 }

@@ -1,6 +1,6 @@
 //! Words the outages, waits and throughput of a sweep, and the conditions on which a clean result rests.
 
-use crate::formatting::{distinct, thousands};
+use crate::formatting::{counted, distinct, thousands};
 use crate::grid::words::some_of;
 use crate::paint::{BAD, HEAD, paint};
 use crate::width::{TEXT, wrapped};
@@ -127,10 +127,16 @@ pub(crate) fn notes(rows: &[RowFigures<'_>]) -> Vec<String> {
         let places = places(rows, failing.iter().map(|(row, _)| *row));
         format!("In {places}, {failed} of {all} acquires timed out or were refused.")
     });
+    let losing = with(|work| work.lost_locks > 0);
+    let of_losses = (!losing.is_empty()).then(|| {
+        let times = counted(losing.iter().map(|(_, work)| work.lost_locks).sum(), "time");
+        let places = places(rows, losing.iter().map(|(row, _)| *row));
+        format!("In {places}, a living holder lost its lock {times}.")
+    });
     let idle = with(|work| work.jobs + work.late_jobs == 0);
     let of_jobs = (!idle.is_empty())
         .then(|| format!("In {}, no job finished.", places(rows, idle.iter().map(|(row, _)| *row))));
-    [of_jobs, of_deadline, of_acquires].into_iter().flatten().collect()
+    [of_jobs, of_losses, of_deadline, of_acquires].into_iter().flatten().collect()
 }
 
 /// Names some rows, or their scenarios if they have several.

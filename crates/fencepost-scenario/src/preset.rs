@@ -102,10 +102,8 @@ fn to_settings(
 /// Reads the value of a library option. Factors may be decimal numbers: `0.01` is stored as 10,000
 /// millionths.
 fn option_value(spec: &SettingSpec, value: &Value<'_>, errors: &mut Diagnostics) -> Option<SettingValue> {
-    if let (VERSION, SettingKind::Word(listed), Some(text)) = (spec.name, spec.kind, value.get_ref().as_str())
-        && let Some(version) = listed_version(text, listed)
-    {
-        return Some(SettingValue::Word(version.to_owned()));
+    if let Some(version) = value.get_ref().as_str().and_then(|text| version_for(spec, text)) {
+        return Some(version);
     }
     if let (SettingKind::Span { min, max }, Some(number)) = (spec.kind, bare_number(value.get_ref())) {
         let Some(unit) = library_unit(spec).or((number == "0").then_some("s")) else {
@@ -148,6 +146,12 @@ pub(crate) fn bare_number<'a>(value: &'a DeValue<'_>) -> Option<&'a str> {
         DeValue::String(text) => Some(text.trim()).filter(|text| text.parse::<f64>().is_ok()),
         _ => None,
     }
+}
+
+/// The listed version that stands for this one. `None` if there is none, or if the option is not a library's version.
+pub fn version_for(spec: &SettingSpec, text: &str) -> Option<SettingValue> {
+    let (VERSION, SettingKind::Word(listed)) = (spec.name, spec.kind) else { return None };
+    listed_version(text, listed).map(SettingValue::from)
 }
 
 /// Finds the newest of the `listed` library versions that is not newer than `text`, such as `5.0.8` or `v5`.

@@ -71,6 +71,13 @@ impl Variant {
         warnings.any(|warning| warning.starts_with(fencepost_model::Preset::KNOWN_BUG))
     }
 
+    /// The pitfalls of a preset's library, and the gaps of its model that may hide harm. Empty for any other lock.
+    pub fn library_warnings(&self) -> Vec<String> {
+        let Some(chosen) = &self.preset else { return Vec::new() };
+        let gaps = chosen.preset.may_hide_harm().iter().map(|it| format!("not modelled: {it}"));
+        (chosen.preset.warnings)(&chosen.options).into_iter().chain(gaps).collect()
+    }
+
     /// Whether the lock hands out permits.
     pub fn is_semaphore(&self) -> bool {
         self.features().permits.is_some()

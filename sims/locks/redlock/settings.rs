@@ -27,9 +27,9 @@ words! {
     pub enum NodePersistence {
         /// a restart loses every key, and the server votes again at once
         None = "none",
-        /// a power cut loses up to one second of writes, a kill loses nothing
+        /// `appendonly yes` with `appendfsync everysec`: a power cut loses up to one second of writes, a kill loses nothing
         EverySecond = "aof-everysec",
-        /// a restart loses nothing that was acknowledged
+        /// `appendonly yes` with `appendfsync always`: a restart loses nothing that was acknowledged
         Always = "aof-always",
         /// a restarted node has lost every key, and answers nobody for a little more than the ttl
         Silent = "silent",

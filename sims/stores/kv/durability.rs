@@ -8,9 +8,9 @@ words! {
     pub enum Persistence {
         /// a restart loses every key
         None = "none",
-        /// a power cut loses up to one second of writes, a kill loses nothing
+        /// `appendonly yes` with `appendfsync everysec`: a power cut loses up to one second of writes, a kill loses nothing
         AofEverySecond = "aof-everysec",
-        /// a restart loses nothing that was acknowledged
+        /// `appendonly yes` with `appendfsync always`: a restart loses nothing that was acknowledged
         AofAlways = "aof-always",
     }
 }

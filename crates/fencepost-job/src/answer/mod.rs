@@ -27,7 +27,7 @@ use crate::trials::widening::{ShorterOutage, Widening};
 use choice::{Choice, Objection};
 use fencepost_explore::grid::{FaultFamily, GridTable, Harm, Outage};
 use fencepost_model::Span;
-use fencepost_scenario::{Job, Variant};
+use fencepost_scenario::Job;
 use fencepost_sweep::Exit;
 use fencepost_sweep::job::{contradictions, request_timeout};
 use fencepost_sweep::store::StoredSweep;
@@ -175,7 +175,7 @@ impl JobAnswer {
                 .filter(|limit| *limit > Span::ZERO)
                 .or_else(|| request_timeout(job.what_if.catalogue, &row.lock)),
             releases_blindly: is_set_to(&row.lock, "owner-check", false),
-            warnings: warnings(&row.lock),
+            warnings: row.lock.library_warnings(),
             keeps_data_with_lock: row.keeps_data_with_lock(),
             is_local: is_local(&row.lock),
             contradictions: [contradictions(&row.job, job.what_if.catalogue, &row.lock), unsimulated(row)]
@@ -276,10 +276,4 @@ fn unsimulated(row: &JobRow) -> Vec<String> {
     let why = "a failover can lose a committed transaction, which the table does not show: make the standby synchronous, \
                or set `data=elsewhere`";
     Vec::from_iter((row.can_lose_data_in_failover() && !row.keeps_data_with_lock()).then(|| why.to_owned()))
-}
-
-fn warnings(lock: &Variant) -> Vec<String> {
-    let Some(chosen) = &lock.preset else { return Vec::new() };
-    let differences = chosen.preset.may_hide_harm().iter().map(|it| format!("not modelled: {it}"));
-    (chosen.preset.warnings)(&chosen.options).into_iter().chain(differences).collect()
 }

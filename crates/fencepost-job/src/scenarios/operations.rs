@@ -223,7 +223,10 @@ impl<'a> Operator<'a> {
             let keys = keys! { "who": "stores", "restart-after": time(down), "gap": "2s" };
             way(words, now("rolling-restart", keys)).after(self.missed_votes())
         };
-        let quick = restart("rolling restart", Span::from_millis(100));
+        // A Redis that is stopped cleanly saves a snapshot, which its model lacks.
+        let is_redis = self.row.lock.settings.get("persistence").is_some();
+        let words = if is_redis { "rolling restart that kills each server" } else { "rolling restart" };
+        let quick = restart(words, Span::from_millis(100));
         let slow = restart(&format!("keep each server down for {}", self.advised_wait), self.wait);
         let slow = slow.with_waits(self.row.lock.server_count());
         operation("rolling-restart", quick, &[&slow]).or(self.restore_raised())

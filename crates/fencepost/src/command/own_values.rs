@@ -1,6 +1,7 @@
 //! The option `--set`, which describes the user's own lock on the command line.
 
 use fencepost_model::{SettingKind, SettingSpec, SettingValue};
+use fencepost_scenario::preset::version_for;
 use fencepost_scenario::{Variant, Vocabulary};
 use fencepost_sweep::Refused;
 
@@ -38,7 +39,8 @@ impl OwnValue {
             let Some(spec) = specs(lock).into_iter().find(|spec| spec.name == self.name) else { continue };
             let refusal =
                 |why: String| Refused::bad(format!("`{}` cannot take `--set {self}`", lock.name), why);
-            let value = self.read(spec.kind).map_err(refusal)?;
+            let value =
+                version_for(&spec, &self.value).map_or_else(|| self.read(spec.kind), Ok).map_err(refusal)?;
             if lock.options().iter().any(|(option, _)| option.name == spec.name) {
                 let conflict = || refusal("it does not fit the library's other options".to_owned());
                 *lock = lock.with_option(spec.name, value, vocabulary).ok_or_else(conflict)?;

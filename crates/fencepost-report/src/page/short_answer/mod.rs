@@ -173,7 +173,14 @@ impl<'a> ShortAnswer<'a> {
 
     /// Sentences about the job, its data and its machines.
     fn about_job(&self) -> Vec<String> {
-        let sentences = |job| [Some(assumed::job(job)), assumed::data(job), assumed::one_machine(job)];
+        let sentences = |job| {
+            [
+                Some(assumed::job(job)),
+                assumed::data(job),
+                assumed::redis(self.table),
+                assumed::one_machine(job),
+            ]
+        };
         self.job.into_iter().flat_map(sentences).flatten().collect()
     }
 

@@ -116,7 +116,10 @@ fn keys(answer: &ShortAnswer<'_>) -> String {
 /// The other assumptions that decide a cell, and the faults that `safe` covers.
 fn assumed(answer: &ShortAnswer<'_>) -> String {
     let clients = answer.settings_about(&["writes", "acquires", "releases", "holders"]);
-    let stores = answer.job.into_iter().flat_map(|job| [assumed::data(job), assumed::one_machine(job)]);
+    let stores = answer
+        .job
+        .into_iter()
+        .flat_map(|job| [assumed::data(job), assumed::redis(answer.table), assumed::one_machine(job)]);
     let sentences =
         Vec::from_iter([clients.map(|it| format!("Assumed: {it}."))].into_iter().chain(stores).flatten());
     let assumed = (!sentences.is_empty()).then(|| sentences.join(" "));

@@ -12,7 +12,7 @@ use super::shared_args::runtime;
 use super::storage::Storage;
 use super::{Outcome, select_with};
 use crate::config::with_profile;
-use crate::output::{is_stdout_closed, print, print_data, print_stderr};
+use crate::output::{is_stdout_closed, print, print_data, print_stderr, terminal_width};
 use crate::output_file::check_writable;
 use crate::output_kind::OutputKind;
 use crate::progress::Progress;
@@ -27,13 +27,14 @@ use fencepost_report::ci::RunVerdict;
 use fencepost_report::formatting::distinct;
 use fencepost_report::page::LoadedRun;
 use fencepost_report::unused::notes as unused_notes;
+use fencepost_report::width::wrapped;
 use fencepost_report::{StoredTextRenderer, SweepReport, Verbosity, crowds, json};
 use fencepost_scenario::Accept;
 use fencepost_scenario::keys::LARGEST_CROWD;
 use fencepost_sweep::store::{Head, MeasurementScope, Store, StoredRequest, StoredRow, StoredSweep};
 use fencepost_sweep::{
-    Catalogue, Exit, Refused, ReplayError, Row, RunEvent, Selection, StopFlag, Summary, SweepOptions,
-    find_fatal_run, measure_crowds, sweep_and_store,
+    Catalogue, Exit, Refused, ReplayError, Row, RunEvent, SelectedScenario, Selection, StopFlag, Summary,
+    SweepOptions, find_fatal_run, measure_crowds, sweep_and_store,
 };
 use time_taken::TimeTaken;
 
@@ -234,6 +235,20 @@ impl PreparedRun {
         named.map(|it| (row.path.clone(), row.variant.clone(), it.clone())).collect()
     }
 
+    /// The warnings of the presets in the user's own scenarios.
+    fn library_notes(&self, catalogue: &Catalogue) -> String {
+        let own = self.selection.scenarios.iter().filter(|it| !catalogue.is_shipped_scenario(&it.scenario));
+        let presets = own
+            .flat_map(SelectedScenario::variants)
+            .filter_map(|it| Some((it.preset.as_ref()?.preset.name, it)));
+        let warnings =
+            presets.flat_map(|(name, it)| it.library_warnings().into_iter().map(move |text| (name, text)));
+        let note = |(name, text): (&str, String)| {
+            wrapped("note: ", "  ", &format!("{name}: {text}"), terminal_width())
+        };
+        distinct(warnings).into_iter().map(note).collect()
+    }
+
     fn is_json(&self) -> bool {
         self.args.format == Some(RunFormat::Json)
     }
@@ -298,6 +313,7 @@ impl PreparedRun {
             });
         }
         self.reports.write(&verdict, &self.head.asked.command(), with_grid.map(|it| &it.grid))?;
+        print_stderr(&self.library_notes(catalogue));
         if let Some(storage) = storage {
             self.announce(catalogue, storage, loaded.as_ref())?;
         }
