@@ -1,11 +1,12 @@
-//! All commands that the server knows, with what Redis 7.0 says about them in `COMMAND`.
+//! All commands that the server knows, with what Redis says about them in `COMMAND`.
 
 use super::commands::expiry::{self, TimeFormat};
 use super::commands::lists::{self, ListEnd};
 use super::commands::sets::{self, SetOperation};
 use super::commands::sorted_set_ranges::{self as ranges, RangeKind};
 use super::commands::{
-    connection, hashes, keys, pubsub, scripting, server, sorted_sets, strings, tracking, transactions,
+    comparisons, connection, hashes, keys, pubsub, scripting, server, sorted_sets, strings, tracking,
+    transactions,
 };
 use super::database::RedisDatabase;
 use super::dataset::{Caller, Dataset};
@@ -224,6 +225,9 @@ pub static COMMANDS: &[CommandSpec] = &[
     row("decr", 2, "write denyoom fast", (1, 1, 1), Keys(|db, args| strings::add(db, &args[0], -1))),
     row("decrby", 3, "write denyoom fast", (1, 1, 1), Keys(strings::subtract_by)),
     row("del", -2, "write", (1, -1, 1), Keys(keys::delete)),
+    row("delex", -2, "write fast", (1, 1, 1), Keys(comparisons::delete_if)),
+    row("delifeq", 3, "write fast", (1, 1, 1), Keys(comparisons::delete_if_equal)),
+    row("digest", 2, "readonly fast", (1, 1, 1), Keys(comparisons::digest)),
     row("discard", 1, "noscript loading stale fast allow_busy", (0, 0, 0), Server(transactions::discard)),
     row("echo", 2, "loading stale fast", (0, 0, 0), Data(|_, _, args| Ok(RespReply::Bulk(args[0].clone())))),
     row("eval", -3, "noscript stale skip_monitor no_mandatory_keys movablekeys", (0, 0, 0), Server(|server, from, args| scripting::eval(server, from, args, Scripts::load, false))),

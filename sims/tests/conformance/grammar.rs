@@ -24,6 +24,10 @@ const WORDS: &[(&str, &[&str])] = &[
     ("$ttl", &["100000", "100000", "3", "1", "0", "-1", "a"]),
     ("$how", &["EX", "PX", "PX", "PXAT", "EXAT"]),
     ("$set", &["NX", "XX", "GET", "KEEPTTL", "FOO"]),
+    ("$compare", &["IFEQ", "IFEQ", "ifeq", "IFNE", "IFDEQ", "IFDNE", "FOO"]),
+    // The digests are those of `1` and of the empty string.
+    ("$w", &["1", "1", "a", "", "65cd25028f98f158", "65CD25028F98F158", "2d06800538d394c2"]),
+    ("$digest", &["65cd25028f98f158", "2d06800538d394c2"]),
     ("$if", &["NX", "XX", "GT", "LT", "FOO"]),
     ("$add", &["NX", "XX", "GT", "LT", "CH", "INCR"]),
     ("$end", &["LEFT", "RIGHT", "LEFT", "RIGHT", "MIDDLE"]),
@@ -36,6 +40,10 @@ const WORDS: &[(&str, &[&str])] = &[
 pub const ALL: &str = include_str!("commands.txt");
 /// Templates of commands by which clients affect each other.
 pub const SHARED: &str = include_str!("shared.txt");
+/// Templates of the commands of Redis 8.4 that compare a value.
+pub const REDIS_8: &str = include_str!("redis_8.txt");
+/// The same for Valkey 9.
+pub const VALKEY_9: &str = include_str!("valkey_9.txt");
 
 /// Generates a command from one of the templates.
 pub fn command(templates: &'static str) -> impl Strategy<Value = Vec<String>> {

@@ -17,12 +17,12 @@ use std::cell::RefCell;
 
 /// Sends random command sequences from several clients to Redis and the model, and compares the replies.
 #[track_caller]
-fn same_replies_to_generated(templates: &'static str, clients: usize, cases: u32) {
+fn same_replies_to_generated(program: &str, templates: &'static str, clients: usize, cases: u32) {
     let cases =
         std::env::var("FENCEPOST_REDIS_CASES").map_or(cases, |cases| cases.parse().expect("a number"));
     let config = Config { cases, failure_persistence: None, ..Config::default() };
     let mut runner = TestRunner::new_with_rng(config, TestRng::deterministic_rng(RngAlgorithm::ChaCha));
-    let pair = RefCell::new(RealAndModel::start());
+    let pair = RefCell::new(RealAndModel::start(program));
     let commands = vec((0..clients, grammar::command(templates)), 1..40);
     let outcome = runner.run(&commands, |commands| {
         let mut pair = pair.borrow_mut();
@@ -44,19 +44,31 @@ fn same_replies_to_generated(templates: &'static str, clients: usize, cases: u32
 #[test]
 #[ignore = "needs redis-server"]
 fn generated_commands_get_the_same_replies() {
-    same_replies_to_generated(grammar::ALL, 1, 200);
+    same_replies_to_generated("redis-server", grammar::ALL, 1, 200);
 }
 
 #[test]
 #[ignore = "needs redis-server"]
 fn generated_commands_of_several_clients_get_the_same_replies() {
-    same_replies_to_generated(grammar::SHARED, 3, 100);
+    same_replies_to_generated("redis-server", grammar::SHARED, 3, 100);
+}
+
+#[test]
+#[ignore = "needs redis-server-8"]
+fn conditional_commands_get_the_replies_of_redis_8() {
+    same_replies_to_generated("redis-server-8", grammar::REDIS_8, 1, 200);
+}
+
+#[test]
+#[ignore = "needs valkey-server-9"]
+fn conditional_commands_get_the_replies_of_valkey_9() {
+    same_replies_to_generated("valkey-server-9", grammar::VALKEY_9, 1, 100);
 }
 
 /// Sends the commands of several clients in order. Each line is `client command`.
 #[track_caller]
 fn same_replies(script: &str) {
-    let mut pair = RealAndModel::start();
+    let mut pair = RealAndModel::start("redis-server");
     pair.begin(4);
     for line in script.lines().map(str::trim).filter(|line| !line.is_empty()) {
         let (client, command) = line.split_once(' ').expect("a client and its command");

@@ -20,8 +20,8 @@ pub struct RealAndModel {
 }
 
 impl RealAndModel {
-    pub fn start() -> RealAndModel {
-        let real = RealRedis::start();
+    pub fn start(program: &str) -> RealAndModel {
+        let real = RealRedis::start(program);
         let observer = RefCell::new(real.connect());
         let (clients, connections) = (Vec::new(), Vec::new());
         RealAndModel { real, observer, clients, model: RespServer::new(Wall(0)), connections }

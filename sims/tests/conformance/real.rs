@@ -17,15 +17,15 @@ pub struct RealRedis {
 }
 
 impl RealRedis {
-    pub fn start() -> RealRedis {
+    pub fn start(program: &str) -> RealRedis {
         let folder = tempfile::tempdir().expect("a temporary folder");
-        let process = Command::new("redis-server")
+        let process = Command::new(program)
             .args(["--port", "0", "--unixsocket", "socket", "--save", "", "--appendonly", "no", "--dir"])
             .arg(folder.path())
             .current_dir(folder.path())
             .stdout(Stdio::null())
             .spawn()
-            .expect("redis-server starts; `apt-get install redis-server` installs it");
+            .unwrap_or_else(|error| panic!("{program}: {error}; `cargo xtask test` installs it"));
         RealRedis { process, folder }
     }
 

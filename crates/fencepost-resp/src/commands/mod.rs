@@ -1,6 +1,7 @@
 //! The command implementations, one file per data type. Each receives its arguments without the command name,
 //! already checked against the arity in the [table](super::table).
 
+pub mod comparisons;
 pub mod connection;
 pub mod expiry;
 pub mod hashes;

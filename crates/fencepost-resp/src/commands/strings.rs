@@ -1,5 +1,6 @@
 //! Commands on strings, including counters.
 
+use super::comparisons::Comparison;
 use super::expiry::{self, TimeFormat};
 use crate::database::{DatabaseEntry, RedisDatabase};
 use crate::long_double;
@@ -27,9 +28,18 @@ pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let [key, value, options @ ..] = arguments else { return Err(Failure::arity("set")) };
     let (mut condition, mut returns_old, mut keeps_expiry, mut expires) =
         (SetCondition::Always, false, false, None);
+    let mut compared = None;
     let mut options = options.iter();
     while let Some(option) = options.next() {
-        match option.to_ascii_uppercase().as_slice() {
+        let name = option.to_ascii_uppercase();
+        let is_allowed = |new: &Comparison| {
+            condition == SetCondition::Always && compared.is_none_or(|(earlier, _)| earlier == *new)
+        };
+        if let Some(comparison) = Comparison::of_option(&name).filter(is_allowed) {
+            compared = Some((comparison, options.next().ok_or(Failure::SYNTAX)?));
+            continue;
+        }
+        match name.as_slice() {
             b"NX" if condition != SetCondition::Present => condition = SetCondition::Absent,
             b"XX" if condition != SetCondition::Absent => condition = SetCondition::Present,
             b"GET" => returns_old = true,
@@ -46,6 +56,11 @@ pub fn set(database: &mut RedisDatabase, arguments: &[Bytes]) -> CommandResult {
     let old = if returns_old { get(database, arguments)? } else { RespReply::Null };
     let exists = database.exists(key);
     if condition == SetCondition::Absent && exists || condition == SetCondition::Present && !exists {
+        return Ok(old);
+    }
+    if let Some((comparison, operand)) = compared
+        && !comparison.holds(database, key, operand)?
+    {
         return Ok(old);
     }
     let kept = database.entry(key).and_then(|entry| entry.expires_at).filter(|_| keeps_expiry);

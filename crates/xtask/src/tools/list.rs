@@ -1,6 +1,6 @@
 //! The compilers, interpreters and servers that tests and examples need, and where to get them.
 
-use Private::{Conda, Debian, Impossible};
+use Private::{Conda, CondaApart, Debian, Impossible};
 
 pub struct Tool {
     pub name: &'static str,
@@ -18,6 +18,8 @@ pub enum Private {
     Debian,
     /// Debian's packages have absolute paths, so this one comes from conda-forge.
     Conda(&'static str),
+    /// Another version of a tool from conda-forge, as `PROGRAM=MAJOR.MINOR`. Its command is `PROGRAM-MAJOR`.
+    CondaApart(&'static str),
     Impossible,
 }
 
@@ -36,6 +38,8 @@ pub const TOOLS: &[Tool] = &[
     tool("shellcheck", "shellcheck --version", "shellcheck", Debian),
     tool("curl", "curl --version", "curl", Debian),
     tool("redis-server", "redis-server --version", "redis-server", Debian),
+    tool("redis-server-8", "redis-server-8 --version", "", CondaApart("redis-server=8.8")),
+    tool("valkey-server-9", "valkey-server-9 --version", "", CondaApart("valkey-server=9.1")),
     tool("promtool", "promtool --version", "prometheus", Debian),
     tool("etcd", "etcd --version", "etcd-server", Debian),
     tool("consul", "consul version", "", Conda("consul")),

@@ -31,11 +31,15 @@ impl Tools {
         let mut tried = TRIED.lock().expect("no installation panics");
         let mut missing: Vec<&Tool> =
             tools.0.keys().filter(|name| tried.insert(name)).map(|name| tool(name)).collect();
-        let mut sources: [Source; 3] = [
+        let mut sources: [Source; 4] = [
             (|tool| matches!(tool.private, Private::Debian).then_some(tool.packages), private::unpack_debian),
             (
                 |tool| if let Private::Conda(package) = tool.private { Some(package) } else { None },
                 private::install_conda,
+            ),
+            (
+                |tool| if let Private::CondaApart(package) = tool.private { Some(package) } else { None },
+                private::install_conda_apart,
             ),
             (|tool| Some(tool.packages).filter(|it| !it.is_empty()), system::install),
         ];

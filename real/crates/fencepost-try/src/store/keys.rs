@@ -14,8 +14,8 @@ use std::io;
 /// Whether the command sets its keys regardless of their current values.
 fn sets_always(words: &[Vec<u8>]) -> bool {
     let name = frame::name(words);
-    let is_conditional =
-        words.iter().any(|word| word.eq_ignore_ascii_case(b"NX") || word.eq_ignore_ascii_case(b"XX"));
+    let conditions: [&[u8]; 6] = [b"NX", b"XX", b"IFEQ", b"IFNE", b"IFDEQ", b"IFDNE"];
+    let is_conditional = words.iter().any(|word| conditions.iter().any(|it| word.eq_ignore_ascii_case(it)));
     let setters: [&[u8]; 7] = [b"SET", b"SETEX", b"PSETEX", b"GETSET", b"MSET", b"HSET", b"HMSET"];
     setters.contains(&name.as_slice()) && !is_conditional
 }

@@ -75,7 +75,7 @@ pub fn verb(name: &[u8]) -> Verb {
     match name {
         b"INCR" | b"INCRBY" | b"INCRBYFLOAT" | b"DECR" | b"DECRBY" | b"HINCRBY" | b"HINCRBYFLOAT"
         | b"ZINCRBY" | b"LPUSH" | b"LPUSHX" | b"RPUSH" | b"RPUSHX" | b"XADD" | b"APPEND" => Verb::Add,
-        b"DEL" | b"UNLINK" => Verb::Remove,
+        b"DEL" | b"UNLINK" | b"DELEX" | b"DELIFEQ" => Verb::Remove,
         b"FLUSHALL" | b"FLUSHDB" => Verb::Flush,
         b"EXPIRE" | b"EXPIREAT" | b"PEXPIRE" | b"PEXPIREAT" => Verb::Expire,
         b"SUBSCRIBE" | b"PSUBSCRIBE" | b"SSUBSCRIBE" => Verb::Listen,
