@@ -150,9 +150,9 @@ fn ordinary_logs_are_read() {
         check(text, "").expect(1, &[OVERLAP, note]);
     }
     check(overlap("t=MS who=WHO key=order:WHO op=OP"), "")
-        .expect(0, &["`key` is read as `lock`", "2 objects"]);
+        .expect(2, &["`key` is read as `lock`", "2 objects", "no lock had a second owner"]);
     let alike = overlap("t=MS who=WHO lock=WHO op=OP").replace("lock=b", "lock=A");
-    check(alike, "").expect(0, &["`a` and `A` look alike"]);
+    check(alike, "").expect(2, &["`a` and `A` look alike"]);
 }
 
 /// Each question names an option, and that option answers it.
@@ -258,6 +258,7 @@ fn each_order_may_have_a_lock_of_its_own() {
         let t = 1_763_640_000_000 + 10 * n;
         format!("{t},a,order:{n},acquired\n{},a,order:{n},released\n", t + 5)
     };
-    project.write("a.csv", format!("t,who,lock,op\n{}", (0..110_000).map(order).collect::<String>()));
+    let orders = String::from_iter((0..110_000).map(order));
+    project.write("a.csv", format!("t,who,lock,op\n{orders}1763650000000,b,order:7,acquired\n"));
     shell(&project, "ulimit -d 110000; \"$0\" check a.csv --clock-error 1ms").expect(0, &["110000 objects"]);
 }

@@ -88,7 +88,8 @@ fn a_guess_that_decides_the_verdict_is_asked() {
         (r#"ts=TIME owner=WHO resource="POST /WHO" op=OP"#, "--field lock=none"),
         ("TIME INFO [web-WHO] Lock OP for request-WHO", "--field lock=none"),
     ] {
-        check(&routes(13_000, form), "").expect(0, &[]);
+        check(&routes(13_000, form), "").expect(UNCLEAR, &["no lock had a second owner"]);
+        check(&routes(13_000, form), answer).expect(0, &[]);
         check(&routes(8_000, form), "").expect(254, &["depends on a guess", answer]);
         check(&routes(8_000, form), answer).expect(1, &["overlap for 4s"]);
     }
@@ -200,4 +201,31 @@ fn a_release_that_is_announced_for_later_counts_from_then() {
         let text = lines.map(|(at, text)| format!("2026-03-10T12:00:{at}Z {text}\n")).concat();
         check(&text.replace("END", end), own).expect(code, &[]);
     }
+}
+
+#[test]
+fn the_clocks_of_two_hosts_may_differ_in_one_file_as_in_two() {
+    for (form, options) in [
+        ("ts=TIME host=pod-WHO who=WHO lock=orders op=OP", ""),
+        ("ts=TIME pod=pod-WHO lock=orders op=OP", "--field who=pod"),
+        ("TIME web-WHO1 INFO Lock orders OP by WHO", ""),
+    ] {
+        for (acquired, code) in [(11_999, UNCLEAR), (8_000, 1), (12_001, 0)] {
+            let joined = log(form, "releasing", acquired);
+            let (of_a, of_b): (Vec<_>, Vec<_>) =
+                joined.split_inclusive('\n').partition(|it| it.contains("-a"));
+            check_files(&[&of_a.concat(), &of_b.concat()], options).expect(code, &[]);
+            check(&joined, options).expect(code, &[]);
+        }
+    }
+    check(&log("ts=TIME host=pod who=WHO lock=orders op=OP", "releasing", 11_999), "").expect(1, &[]);
+}
+
+#[test]
+fn a_log_in_which_no_lock_has_two_owners_does_not_hold() {
+    let apart = log("ts=TIME who=WHO lock=of-WHO op=OP", "released", 8_000);
+    let text = check(&apart, "").expect(UNCLEAR, &["no lock had a second owner"]);
+    assert!(!text.contains("holds"), "{text}");
+    check(&format!("{apart}ts=2026-03-10T12:00:32.000Z who=b lock=of-a op=acquired\n"), "")
+        .expect(0, &["holds"]);
 }

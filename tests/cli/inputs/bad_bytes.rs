@@ -83,7 +83,7 @@ fn in_a_history() {
         ("T INFO worker-1 OP lock 'NAME'", ""),
         ("T NAME OP", r"--pattern (?<who>\w+)\s(?<op>acquired|released)"),
     ] {
-        check(form, "mueller", options).expect(0, &[]);
+        check(form, "mueller", options).expect(2, &["2 events", "no lock had a second owner"]);
         assert_refused(check(form, "müller", options), "2");
     }
 }

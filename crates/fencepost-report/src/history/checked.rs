@@ -26,6 +26,8 @@ pub struct Checked {
     /// The other ways to read the history that could change its verdict.
     pub other_guesses: Vec<OtherGuess>,
     pub changes_hands: bool,
+    /// Whether the owners and locks were inferred from a log.
+    pub is_inferred: bool,
     pub(super) lines: u64,
     /// The times of the events that are shown.
     pub written: Vec<WrittenTime>,
@@ -63,6 +65,7 @@ impl Checked {
         let (has_tied_handover, is_unit_open) = (reader.has_tied_handover(), reader.unit_doubt().is_some());
         let other_guesses = reader.other_guesses(matches!(report.worst(), HistoryVerdict::Violated(_)));
         let (changes_hands, lines) = (reader.changes_hands(), reader.lines());
+        let is_inferred = reader.is_inferred();
         let [owners, keys] = reader.into_names();
         Checked {
             files: files.to_vec(),
@@ -77,6 +80,7 @@ impl Checked {
             is_unit_open,
             other_guesses,
             changes_hands,
+            is_inferred,
             lines,
             written: Vec::new(),
             guessed: is_model_guessed,
@@ -88,9 +92,12 @@ impl Checked {
         }
     }
 
-    /// Whether real times of several machines were merged, and nobody has said how far their clocks may differ.
+    /// Whether real times of several machines have ordered the events, and nobody has said how far their clocks may
+    /// differ. A file that is in order may have been sorted by a log service, so its hosts count too.
     pub fn has_unknown_clocks(&self) -> bool {
-        self.is_sorted && !self.is_unit_open && !self.rules.order_shows_beliefs
+        let has_several_hosts = self.written.windows(2).any(|pair| pair[0].host != pair[1].host);
+        let is_merged = self.is_sorted || has_several_hosts && !self.trusts_lines;
+        is_merged && !self.is_unit_open && !self.rules.order_shows_beliefs
     }
 
     /// The names of the files, for people.

@@ -70,6 +70,11 @@ fn explain_uncertainty(checked: &Checked, doubt: &Uncertainty) -> String {
         Uncertainty::Budget { steps } => {
             format!("the search stopped after {steps} steps: --budget allows more")
         }
+        Uncertainty::Uncontended => {
+            "no lock had a second owner, so nothing was tested: add the logs of the other clients, or say which value \
+             is the owner and which the lock, with --field or --pattern"
+                .to_owned()
+        }
         Uncertainty::NothingKnown => "nothing was ever stable".to_owned(),
     }
 }

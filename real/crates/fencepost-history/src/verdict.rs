@@ -86,6 +86,8 @@ pub enum Uncertainty {
     },
     /// The last read of the set saw none of its elements, so there was nothing to check.
     NothingKnown,
+    /// No lock had a second owner, so nothing could have gone wrong.
+    Uncontended,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -102,6 +104,8 @@ pub struct Report {
     pub ended: u64,
     pub unknown: u64,
     pub refused: u64,
+    /// Whether two owners have used the same lock.
+    pub has_shared_lock: bool,
 }
 
 impl CitedEvent {

@@ -1,7 +1,7 @@
 //! Keeps a difference between the clocks of two machines from being blamed on the lock.
 
 use super::input::Input;
-use fencepost_history::read::{ReadOptions, Reader, place};
+use fencepost_history::read::{ReadOptions, Reader, WrittenTime, place};
 use fencepost_history::{Action, CounterExample, HistoryVerdict, Phase, Report, Uncertainty, ViolationKind};
 use fencepost_model::Span;
 use fencepost_report::history::{Checked, ClockDoubt};
@@ -16,7 +16,7 @@ pub(super) fn excuse(checked: &mut Checked, lenient: &Report, inputs: &mut [Inpu
     let mut properties = Vec::new();
     for row in &mut checked.report.rows {
         let HistoryVerdict::Violated(example) = &row.opinion else { continue };
-        let is_on_one_machine = inputs.len() > 1 && is_in_one_file(example);
+        let is_on_one_machine = is_on_one_machine(example, &checked.written, inputs.len());
         if is_on_one_machine || is_long_race(example, || second_release(example, inputs, options, log_delay))
         {
             continue;
@@ -34,10 +34,13 @@ pub(super) fn excuse(checked: &mut Checked, lenient: &Report, inputs: &mut [Inpu
         (!properties.is_empty()).then_some(ClockDoubt { error: ORDINARY_ERROR, properties });
 }
 
-/// Whether all events are in the log of one machine, whose clock cannot differ from itself.
-fn is_in_one_file(example: &CounterExample) -> bool {
-    let files = Vec::from_iter(example.events.iter().map(|event| place(event.stamp.line).0));
-    files.windows(2).all(|pair| pair[0] == pair[1])
+/// Whether all events come from one machine, whose clock cannot differ from itself. Lines that name no host do so if
+/// they are in one of several files.
+fn is_on_one_machine(example: &CounterExample, written: &[WrittenTime], files: usize) -> bool {
+    let host = |line: u64| written.iter().find(|it| it.line == line).map_or("", |it| &it.host);
+    let lines = example.events.iter().map(|event| event.stamp.line);
+    let origins = Vec::from_iter(lines.map(|line| (place(line).0, host(line))));
+    origins.iter().all(|origin| *origin == origins[0] && (files > 1 || !origin.1.is_empty()))
 }
 
 /// Whether two owners got the lock at about the same time, and both kept it for longer than clocks differ. They then

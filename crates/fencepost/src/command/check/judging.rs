@@ -6,7 +6,7 @@ use crate::exit_code;
 use fencepost_history::read::{
     EventOrder, OtherGuess, ReadError, ReadOptions, Reader, WrittenTime, printable,
 };
-use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, Report, judge_all};
+use fencepost_history::{HistoryRules, HistoryVerdict, LeaseTerm, Model, Report, Uncertainty, judge_all};
 use fencepost_model::{Span, property_name};
 use fencepost_report::history::{Checked, display_name};
 use fencepost_sweep::{Exit, Refused};
@@ -49,12 +49,16 @@ pub(super) fn judge(args: &CheckArgs, inputs: &mut [Input]) -> Result<Checked, R
             return Err(refused(args, &question(guess, exit == Exit::AsExpected)));
         }
     }
+    if exit == Exit::AsExpected && checked.is_inferred && !checked.report.has_shared_lock {
+        let holding = checked.report.rows.iter_mut().filter(|row| row.opinion == HistoryVerdict::Holds);
+        holding.for_each(|row| row.opinion = HistoryVerdict::Unclear(Uncertainty::Uncontended));
+    }
+    checked.written = written_times(inputs, &options, &checked.report);
     if exit == Exit::Unexpected && checked.has_unknown_clocks() {
         let lenient = judge_once(args, inputs, &mut options, Some(clocks::ORDINARY_ERROR))?;
         clocks::excuse(&mut checked, &lenient.report, inputs, &options);
+        checked.written = written_times(inputs, &options, &checked.report);
     }
-    // Without the written times, the verdict stands, and times are shown as numbers.
-    checked.written = written_times(inputs, options, &checked.report).unwrap_or_default();
     Ok(checked)
 }
 
@@ -89,17 +93,17 @@ fn quoted(option: String) -> String {
     shlex::try_quote(&option).ok().filter(|_| !is_plain).map(String::from).unwrap_or(option)
 }
 
-fn written_times(
-    inputs: &mut [Input],
-    mut options: ReadOptions,
-    report: &Report,
-) -> Option<Vec<WrittenTime>> {
+/// Empty if the input cannot be read again. The verdict then stands, and times are shown as numbers.
+fn written_times(inputs: &mut [Input], options: &ReadOptions, report: &Report) -> Vec<WrittenTime> {
     let events = report.rows.iter().filter_map(|row| row.opinion.example()).flat_map(|it| &it.events);
     let lines: Vec<u64> = events.filter(|it| it.stamp.at.is_some()).map(|it| it.stamp.line).collect();
-    lines.first()?;
+    let mut options = options.clone();
     (options.sort, options.order) = (false, Some(EventOrder::Lines));
-    let sources = inputs.iter_mut().map(Input::text).collect::<Result<_, _>>().ok()?;
-    Reader::open_all(sources, &options).ok()?.written_times(&lines).ok()
+    let mut read = || {
+        let sources = inputs.iter_mut().map(Input::text).collect::<Result<_, _>>().ok()?;
+        Reader::open_all(sources, &options).ok()?.written_times(&lines).ok()
+    };
+    if lines.is_empty() { Vec::new() } else { read().unwrap_or_default() }
 }
 
 /// Judges the history in one pass if that is enough. Reads it again if it has to be sorted or searched.

@@ -110,7 +110,10 @@ fn the_exit_code_is_the_worst_of_the_verdicts() {
     let silent: String = DOUBLE.lines().take(2).map(|line| format!("{line}\n")).collect();
     assert_eq!(exit(&silent, |_| {}), Exit::Unclear);
     assert_eq!(exit(&silent, |args| args.lease = Some(LeaseTerm::Never)), Exit::Unexpected);
-    assert_eq!(exit(&DOUBLE[..DOUBLE.find('\n').unwrap()], |_| {}), Exit::AsExpected);
+    let alone = &DOUBLE[..DOUBLE.find('\n').unwrap()];
+    assert_eq!(exit(alone, |_| {}), Exit::Unclear);
+    let declared = format!("{{\"history\": \"fencepost\", \"version\": 1}}\n{alone}");
+    assert_eq!(exit(&declared, |_| {}), Exit::AsExpected);
     assert_eq!(exit(r#"{"history": "fencepost", "version": 1}"#, |_| {}), Exit::NothingSelected);
 }
 

@@ -30,8 +30,8 @@ mod tenures;
 mod tokens;
 
 use crate::{
-    Action, HistoryEvent, HistoryRules, HistoryVerdict, LeaseTerm, Model, ObjectId, Phase, PropertyVerdict,
-    Report, Stamp, Uncertainty,
+    Action, HistoryEvent, HistoryOwnerId, HistoryRules, HistoryVerdict, LeaseTerm, Model, ObjectId, Phase,
+    PropertyVerdict, Report, Stamp, Uncertainty,
 };
 use belief::Beliefs;
 use calls::Calls;
@@ -68,6 +68,7 @@ struct LockJudge<F> {
     /// Checks whether two owners thought they held the lock at once; `None` if the history cannot show that.
     beliefs: Option<Box<Beliefs<F>>>,
     is_active: bool,
+    first_owner: HistoryOwnerId,
     service: Option<Box<ServiceGrants>>,
     tokens: Option<Box<Tokens>>,
     resource: Option<Box<Resource>>,
@@ -108,7 +109,8 @@ impl<F: FlawChoice> HistoryJudge<F> {
     /// Processes the next event. Events must be passed in the order in which they happened.
     pub fn take(&mut self, event: &HistoryEvent) {
         self.count(event);
-        let lock = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules));
+        let lock = self.keys.entry(event.key).or_insert_with(|| LockJudge::new(&self.rules, event.who));
+        self.report.has_shared_lock |= event.who != lock.first_owner;
         if !std::mem::replace(&mut lock.is_active, true) {
             lock.wake(&self.rules);
             self.active.push(event.key);
@@ -164,7 +166,7 @@ impl<F: FlawChoice> HistoryJudge<F> {
 }
 
 impl<F: FlawChoice> LockJudge<F> {
-    fn new(rules: &HistoryRules) -> LockJudge<F> {
+    fn new(rules: &HistoryRules, first_owner: HistoryOwnerId) -> LockJudge<F> {
         let kind = tenure_rules(rules.model);
         let judge = match (rules.model, kind) {
             (_, Some(kind)) => Algorithm::Tenures(Box::new(Tenures::new(kind, *rules))),
@@ -181,6 +183,7 @@ impl<F: FlawChoice> LockJudge<F> {
             beliefs: belief_rules.map(|kind| Box::new(Beliefs::new(kind, *rules))),
             service: None,
             is_active: false,
+            first_owner,
             tokens: None,
             resource: None,
             provider: None,

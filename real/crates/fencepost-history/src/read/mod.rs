@@ -101,6 +101,8 @@ pub struct WrittenTime {
     pub at: i64,
     /// The text, in which control characters are escaped.
     pub text: String,
+    /// The host or pod whose clock gave this time; empty if the line names none.
+    pub host: String,
 }
 
 /// The input of a reader. It is boxed instead of generic, so that the parsers are compiled only once, at this
@@ -237,6 +239,11 @@ impl<'a> Reader<'a> {
     /// Whether two owners of a log with messages have held the same lock so far. A Jepsen test is taken to show it.
     pub fn changes_hands(&self) -> bool {
         self.own().is_none_or(OwnReader::changes_hands)
+    }
+
+    /// Whether the owners and locks were inferred from a log, and not declared by a recorder or by Jepsen.
+    pub fn is_inferred(&self) -> bool {
+        self.own().is_some_and(|own| !own.has_header())
     }
 
     /// The other ways to read the history that could change its verdict, which `is_broken` or else holds.

@@ -26,8 +26,8 @@ pub(super) struct Pending {
     pub record: Record,
     pub numbers: Numbers,
     pub time: Option<RawTime>,
-    /// The time as its line has it, if that is wanted.
-    pub written: Option<String>,
+    /// The time as its line has it, and the host that wrote it, if they are wanted.
+    pub written: Option<(String, String)>,
     /// The later time at which a release takes effect, and its text.
     pub until: Option<Box<(RawTime, String)>>,
 }
@@ -130,8 +130,8 @@ impl Collector {
         let (&Entry { op, traits, tenure, time, .. }, thread) = (entry, entry.origin.mark);
         let record = Record { line, at: 0, who, key, process, index: 0, run: 0, thread, op, traits };
         self.guesses.take(&record, entry, fields, &self.options);
-        let written =
-            time.filter(|_| self.wanted.contains(&line)).map(|it| printable(it.written(&entry.time_text)));
+        let wanted_time = time.filter(|_| self.wanted.contains(&line));
+        let written = wanted_time.map(|it| (printable(it.written(&entry.time_text)), host(entry, fields)));
         let hash = |text| NonZero::new(BuildHasherDefault::<DefaultHasher>::new().hash_one(text));
         let (token, if_version) = (entry.token.and_then(NonZero::new), entry.if_version.and_then(hash));
         let numbers = Numbers { token, tenure, if_version, delay: 0 };
@@ -282,4 +282,22 @@ fn check_other_time(
         ));
     }
     Ok(())
+}
+
+/// The names in a line that may tell machines apart. A process number does not.
+fn host(entry: &Entry<'_>, fields: &[Field<'_>]) -> String {
+    // The user may have named the host's field as the owner, which hides its usual role.
+    let usual = ReadOptions::default();
+    let is_process =
+        |field: &&Field<'_>| Role::of(&field.name, &usual).is_some_and(|(role, _)| role == Role::Process);
+    let in_fields =
+        fields.iter().filter(is_process).filter(|field| !is_pid(&field.name)).map(|field| &*field.value);
+    let is_name = |part: &&str| part.trim_start_matches("pid ").parse::<u64>().is_err();
+    let names = BTreeSet::from_iter(in_fields.chain(entry.origin.process.split('/').filter(is_name)));
+    Vec::from_iter(names).concat()
+}
+
+fn is_pid(field: &str) -> bool {
+    let name = field.to_ascii_lowercase();
+    name.ends_with("pid") || name.contains("process")
 }

@@ -275,6 +275,10 @@ impl<'a> OwnReader<'a> {
         self.parser.headers == 0 && self.styles.iter().any(|style| style.has_messages || !style.logs_attempts)
     }
 
+    pub fn has_header(&self) -> bool {
+        self.parser.headers > 0
+    }
+
     pub fn changes_hands(&self) -> bool {
         self.holders.changes_hands
     }
@@ -310,13 +314,12 @@ impl<'a> OwnReader<'a> {
         while let Some(Pending { record: Record { line, at, .. }, written, numbers, until, .. }) =
             self.next_record()?
         {
-            let later = until.filter(|_| written.is_some() && numbers.delay > 0);
-            times.extend(later.map(|it| WrittenTime {
-                line,
-                at: at.saturating_add(numbers.delay),
-                text: it.1,
-            }));
-            times.extend(written.map(|text| WrittenTime { line, at, text }));
+            let Some((text, host)) = written else { continue };
+            if let Some(later) = until.filter(|_| numbers.delay > 0) {
+                let at = at.saturating_add(numbers.delay);
+                times.push(WrittenTime { line, at, text: later.1, host: host.clone() });
+            }
+            times.push(WrittenTime { line, at, text, host });
         }
         Ok(times)
     }
