@@ -127,7 +127,7 @@ fn a_measured_pause_is_held_against_pauses_of_a_client_and_not_of_a_server() {
 fn shorter_work_gets_a_warning_and_does_not_hide_a_shorter_lease() {
     let project = guarded("lock = 'coordinator'\n[job]\nlease = '6s'\nwork = '2s'\n");
     edit(&project, FILE, "work = '2s'", "work = '500ms'");
-    project.run("compare lock.toml --against before").expect(0, &["`job.work` was 2s, and is 500ms"]);
+    project.run("compare lock.toml --against before").expect(0, &["asks less", "`job.work` was 2s"]);
     edit(&project, FILE, "lease = '6s'", "lease = '5s'");
     project.run("compare lock.toml").expect(0, &[]);
     project.run("compare lock.toml --against before").expect(1, &["job.lease 6s → 5s", "pause > 2.8 s now"]);

@@ -107,7 +107,7 @@ fn a_suite_that_asks_less_gets_a_warning_and_one_that_asks_more_does_not() {
     ] {
         project.write(PAUSE, accepted.replace(old, new));
         let text = project.run(AGAINST).expect(0, &[expected]);
-        assert!(text.contains("nothing got better or worse"), "{text}");
+        assert!(!text.contains("better  ") && !text.contains("WORSE"), "{text}");
     }
 }
 

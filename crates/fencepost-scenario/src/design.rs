@@ -1,7 +1,7 @@
 //! The parts of a file of designs that a scenario keeps beside their locks.
 
 use crate::section::Section;
-use crate::{Diagnostics, FigureFloors, Scenario, Vocabulary, floors, words};
+use crate::{Diagnostics, FigureFloors, Vocabulary, floors, words};
 use fencepost_model::Span;
 use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
@@ -36,9 +36,9 @@ pub struct WrittenValue {
 /// The table `scenario.ID` of a design, which adds to the `[expect]` and `[floor]` of that scenario.
 #[derive(Clone, Debug, Default)]
 pub struct DesignExpectations {
-    floors: FigureFloors,
-    may_break: Vec<&'static str>,
-    accepted_margin: Option<Span>,
+    pub(crate) floors: FigureFloors,
+    pub(crate) may_break: Vec<&'static str>,
+    pub(crate) accepted_margin: Option<Span>,
     /// The line of each floor and property.
     pub lines: BTreeMap<String, usize>,
 }
@@ -65,18 +65,5 @@ impl DesignExpectations {
             own.lines.insert(word.text.to_owned(), words::line_at(&errors.text, word.span.start));
         }
         own
-    }
-}
-
-impl Scenario {
-    /// Adds the expectations that a design has for this scenario. Its floors replace those of the file.
-    pub fn expect_of_design(&mut self, design: &str, own: &DesignExpectations) {
-        self.floors.by_variant.entry(design.to_owned()).or_default().extend(own.floors.clone());
-        self.expect.add_for(design, &own.may_break, own.accepted_margin);
-    }
-
-    /// `None` unless the variant comes from a file of designs.
-    pub fn design(&self, variant: &str) -> Option<&WrittenDesign> {
-        self.designs.as_ref()?.designs.get(variant)
     }
 }

@@ -6,7 +6,7 @@ use crate::document::RunKeyLines;
 use crate::draft::Draft;
 use crate::target::Targets;
 use crate::target_spec::TargetSpec;
-use crate::{DesignsFile, Expectations, Figure, Floors, Variant};
+use crate::{DesignExpectations, DesignsFile, Expectations, Figure, Floors, Variant, WrittenDesign};
 use fencepost_model::{Digest, Span, UseCase};
 use std::hash::Hasher;
 use std::sync::Arc;
@@ -55,6 +55,17 @@ pub struct Scenario {
 }
 
 impl Scenario {
+    /// Adds the expectations that a design has for this scenario. Its floors replace those of the file.
+    pub fn expect_of_design(&mut self, design: &str, own: &DesignExpectations) {
+        self.floors.by_variant.entry(design.to_owned()).or_default().extend(own.floors.clone());
+        self.expect.add_for(design, &own.may_break, own.accepted_margin);
+    }
+
+    /// `None` unless the variant comes from a file of designs.
+    pub fn design(&self, variant: &str) -> Option<&WrittenDesign> {
+        self.designs.as_ref()?.designs.get(variant)
+    }
+
     pub fn text(&self) -> &str {
         &self.text
     }

@@ -1,8 +1,8 @@
 //! Shows progress on standard error, which keeps it out of the results on standard output.
 
-use crate::output::print_stderr;
 use crate::stopwatch::Stopwatch;
 use indicatif::{ProgressBar, ProgressDrawTarget, ProgressStyle};
+use std::io::Write;
 use std::sync::Mutex;
 use std::time::Duration;
 
@@ -68,7 +68,7 @@ impl Progress {
         let mut due = next_line.lock().expect("printing does not panic");
         if self.watch.elapsed() >= *due && done < of {
             *due = self.watch.elapsed() + LOG_INTERVAL;
-            print_stderr(&format!("{done} of {of} {} done\n", self.bar.prefix()));
+            let _ = writeln!(std::io::stderr(), "{done} of {of} {} done", self.bar.prefix());
         }
     }
 

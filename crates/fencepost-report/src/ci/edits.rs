@@ -56,7 +56,9 @@ impl<'a> Edits<'a> {
         effects.sort_by_key(|it| (std::cmp::Reverse(it.status), Harm::of_property(&it.what)));
         let (worst, designs) = (effects[0], some_of(distinct(effects.iter().map(|it| &it.variant))));
         let mut lines = vec![format!("In {}: {}", self.scenario_of(worst), worst.title)];
-        lines.extend(worst.text.lines().next().map(str::to_owned));
+        // The text of a warning ends with the reason why it does not fail.
+        let mut text = worst.text.lines().map(str::to_owned);
+        lines.extend(if worst.status == RowStatus::Ok { text.next_back() } else { text.next() });
         lines.extend(further_effects(&effects));
         if worst.status > RowStatus::Ok {
             lines.push(format!("To undo it, {}.", way_back(&edit.settings)));

@@ -26,7 +26,7 @@ pub struct RunVerdict<'a> {
     /// The checks that the change itself has weakened. They do not fail the run.
     #[doc(hidden)]
     pub warnings: Vec<CiFinding>,
-    /// Those of `findings` that a review sums up.
+    /// The findings that a review sums up.
     reviewed: Vec<CiFinding>,
 }
 

@@ -6,7 +6,7 @@
 //! seed that broke it was run again. A variant without runs is not compared. The number of broken runs is reported
 //! but not judged, because any small change to the simulation shifts it.
 //!
-//! Only answers to the same question are compared. If a scenario has changed, those of its earlier version decide.
+//! Answers are compared only for the same question. The earlier version of a changed scenario decides.
 
 use super::FigureTrend;
 use super::count::{StoredProperty, StoredRow};

@@ -38,7 +38,7 @@ pub struct FigureChange {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FigureTrend {
-    /// It got worse, and has a floor or an empty `[floor]`, which fails the comparison.
+    /// The figure got worse, and has a floor or an empty `[floor]`, which fails the comparison.
     Worse,
     /// It got worse, but no floor says that it matters.
     WorseWithoutFloor,
@@ -173,7 +173,7 @@ fn values(head: &RowHead) -> BTreeMap<String, String> {
     all.push(("commit", head.commit.word().to_owned()));
     all.push(("provider", head.provider.map_or("absent", |it| it.word()).to_owned()));
     all.push(("defects", format!("[{}]", head.defects.join(", "))));
-    // Without its question, a row tells only this much about its scenario.
+    // A row without its question tells only this much about its scenario.
     if let Some(job) = head.job.filter(|_| head.question.is_none()) {
         all.extend([("hold", job.work.to_string()), ("latency", job.latency.to_string())]);
         all.extend(job.write_timeout.map(|time| ("resource-timeout", time.to_string())));

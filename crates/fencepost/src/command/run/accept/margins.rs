@@ -28,7 +28,7 @@ impl Accepting<'_> {
         let Some(least) = smaller.chain(self.changes_of(row).filter(is_listed).map(size_of)).min() else {
             return;
         };
-        // Only a changed value accepts anything new.
+        // An unchanged value accepts nothing new.
         let below_old = row.head.expect.accepted_margin.map(|old| old.saturating_sub(Span::from_millis(1)));
         let size = below_old.map_or(least, |old| old.min(least));
 
