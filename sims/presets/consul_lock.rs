@@ -46,6 +46,8 @@ pub(super) const PRESET: Preset = Preset {
     not_modelled: &[
         "`Unlock` returns no error if the lock was lost; here the owner is told",
         "an error of the servers counts as a loss at once; here only if nobody answers",
+        Preset::MAY_HIDE_HARM,
+        "after a release that fails, the lock can stay until its session expires; the model tries again",
     ],
 };
 

@@ -32,8 +32,6 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     warnings,
     not_modelled: &[
-        "after an acquire without an answer, the library returns an error and the key stays as long as the session; \
-         the model closes the session, and your program should do so, too",
         "`Unlock` deletes the key by its name, and tasks that share a session share the lock. See the scenarios \
          `unlock-by-name` and `identity-per-session`",
         LOOKS_FIRST,
@@ -57,14 +55,7 @@ pub(super) const ELECTION: Preset = Preset {
             "`Campaign` succeeds even if the session ended while it waited: call `Proclaim` before you lead";
         [warnings(options), vec![campaign.to_owned()]].concat()
     },
-    not_modelled: &[
-        "`Proclaim` and `Observe`",
-        PRESET.not_modelled[0],
-        LOOKS_FIRST,
-        Preset::MAY_HIDE_HARM,
-        SHARED_SESSION,
-        FOLLOWER,
-    ],
+    not_modelled: &["`Proclaim` and `Observe`", LOOKS_FIRST, Preset::MAY_HIDE_HARM, SHARED_SESSION, FOLLOWER],
     ..PRESET
 };
 
@@ -112,7 +103,9 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
 }
 
 fn warnings(options: &Settings) -> Vec<String> {
-    let mut warnings = Vec::new();
+    let stays = "after an acquire or a release that returns an error, the key can stay as long as its session, and \
+                 block everybody: close the session then, as the model does";
+    let mut warnings = vec![stays.to_owned()];
     if time_if_set(options, "DialKeepAliveTime").is_none() {
         warnings.push(
             "without `DialKeepAliveTime`, the client does not notice a dead server, and its session ends: set it \

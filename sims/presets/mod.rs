@@ -24,7 +24,7 @@ mod redisson_rlock;
 mod redsync;
 mod yoyo;
 
-use fencepost_model::Preset;
+use fencepost_model::{Preset, SettingValue};
 
 pub const ALL: &[Preset] = &[
     redis_py::PRESET,
@@ -51,16 +51,13 @@ pub const ALL: &[Preset] = &[
 
 /// A caveat shown to users, about libraries whose retried acquire waits for its own key.
 const OWN_KEY: &str = "if the client retries an acquire whose first attempt succeeded, the library waits for its \
-                       own key as if it were somebody else's; the model gives up and deletes the key";
+                       own key as if it were somebody else's; the model reports an error, and the key stays just as long";
 
 /// A caveat shown to users, about libraries that let a holder write whenever its data can be reached again.
 const DATA_CUT_OFF: &str =
     "an outage that also cuts off the data, as in the same Redis, can delay a write past the lease";
 
-/// A caveat shown to users, about libraries that give up a release.
-const LOST_RELEASE: &str =
-    "after a release that fails, the key stays until it expires; the model deletes it in the background";
-
-/// A caveat shown to users: unlike the libraries, the model cleans up after an unanswered acquire.
-const AFTER_UNKNOWN: &str = "after an acquire without an answer, the library raises an error and the key stays \
-                             until it expires; the model deletes it in the background";
+/// The settings of a library that repeats a release only through the retries of its client, and undoes no acquire.
+fn without_clean_up() -> [(&'static str, SettingValue); 2] {
+    [("clean-up", false.into()), ("release-tries", 1.into())]
+}

@@ -1,8 +1,8 @@
 //! `Redlock` of node-redlock, the package `redlock`.
 
+use super::DATA_CUT_OFF;
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, on_independent_servers};
 use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, time_if_set, version};
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, PresetOption, Settings, Span, VERSION};
 
@@ -46,17 +46,15 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     warnings,
     not_modelled: &[
-        AFTER_UNKNOWN,
         "version 5 goes on as soon as a majority has answered; the model gives the others a hundredth of `duration`",
         "if connections are refused, ioredis reconnects after 50 ms, 100 ms, 150 ms and so on; the model retries \
          after `retryDelay`. With `using` and a duration of 8 s, the real library survived an outage of 500 ms, but \
          not one of 560 ms",
         "an extension writes the key again (`SET`); the model only changes its expiry",
-        "on several servers, the library retries a release or a call of `extend` that failed on a majority",
+        "on several servers, the library retries a call of `extend` that failed on a majority",
         "all attempts of an acquire write one value. Version 5 releases only after the last, and version 4 after each",
         "locking several resources at once",
         Preset::MAY_HIDE_HARM,
-        LOST_RELEASE,
         DATA_CUT_OFF,
         "in version 4, a release that arrives after a reconnect can delete the key of a later attempt",
     ],
@@ -113,6 +111,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             ]);
         }
         settings.push(("node-timeout", timeout));
+        settings.push(("release-tries", (options.number("retryCount") + 1).into()));
         settings.push(("waits-for-all", (options.word(VERSION) == "4").into()));
         return Ok(on_independent_servers(options, settings));
     }
@@ -121,6 +120,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("command-retries", retries),
         ("command-retry-interval", delay.min(NO_TIMEOUT).into()),
         ("acquire-again", false.into()),
+        ("release-tries", 1.into()),
         ("deadline", (!using).into()),
     ]);
     settings.extend(using.then(|| ("failed-renewal", "repeat".into())));

@@ -4,9 +4,9 @@ use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, TIME, conflict, time_if_set};
 use super::redis_py::{
     BASE, CAP, CLIENT_VERSION, OLDER_CLIENTS, PAUSES_GROW, RETRIES, SOCKET_TIMEOUT, client, expiry_warning,
-    retries_hint, with_expiry, without_expiry,
+    retries_hint, with_expiry,
 };
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE, OWN_KEY};
+use super::{DATA_CUT_OFF, OWN_KEY};
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
 pub(super) const PRESET: Preset = Preset {
@@ -39,7 +39,6 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     warnings,
     not_modelled: &[
-        AFTER_UNKNOWN,
         OWN_KEY,
         PAUSES_GROW,
         "a release wakes one waiting client by a list (`BLPOP`) that keeps the signal for `signal_expire`; in the \
@@ -47,7 +46,6 @@ pub(super) const PRESET: Preset = Preset {
         "a waiting client that is not woken asks again after `expire`; in the model, when the key expires",
         "a lock that is given an `id` counts as held from the beginning",
         Preset::MAY_HIDE_HARM,
-        LOST_RELEASE,
         "an error reply, such as `READONLY` after a failover, ends the renewal whatever `retries` says",
         DATA_CUT_OFF,
     ],
@@ -76,7 +74,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         None if renews => {
             return Err(conflict("auto_renewal", "it needs `expire`", "add `expire`, such as \"10s\""));
         }
-        None => settings.extend(without_expiry()),
+        None => settings.push(("expiry", false.into())),
     }
     if renews {
         let every = Span(options.span("expire").0 / 3 * 2);

@@ -2,7 +2,7 @@
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, NO_TIMEOUT, TIME, conflict, polls_every, time_if_set, version};
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE, OWN_KEY};
+use super::{DATA_CUT_OFF, OWN_KEY, without_clean_up};
 use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, SettingValue, Settings,
@@ -40,12 +40,10 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     warnings: |options| expiry_warning(options, "timeout", "client.lock(\"orders\", timeout=60)"),
     not_modelled: &[
-        AFTER_UNKNOWN,
         OWN_KEY,
         PAUSES_GROW,
         "`extend` adds to the time that is left, unless told otherwise; in the model it starts a new lease",
         Preset::MAY_HIDE_HARM,
-        LOST_RELEASE,
         DATA_CUT_OFF,
     ],
 };
@@ -111,7 +109,7 @@ pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
     let first = quarter(options.span("base").saturating_mul(2));
     let connects_again = matches!(options.word(VERSION), "8" | "7.2");
     let timeout = time_if_set(options, "socket_timeout").unwrap_or(NO_TIMEOUT);
-    vec![
+    let mut settings = vec![
         ("command-timeout", timeout.min(NO_TIMEOUT).into()),
         ("command-retries", options.number("retries").into()),
         ("command-retry-first", first.min(NO_TIMEOUT).into()),
@@ -120,7 +118,9 @@ pub(super) fn client(options: &Settings) -> Vec<(&'static str, SettingValue)> {
         ("acquire-again", false.into()),
         ("deadline", false.into()),
         ("drift-allowance", 0.into()),
-    ]
+    ];
+    settings.extend(without_clean_up());
+    settings
 }
 
 /// Says how to count the retries that only `Redis(host=…)` has. `None` if the options have retries, or the version
@@ -153,12 +153,6 @@ pub(super) fn with_expiry(ttl: Span) -> [(&'static str, SettingValue); 2] {
     [("ttl", ttl.into()), ("late-grant", true.into())]
 }
 
-/// The settings for a library lock that never expires. Clean-up is off too: the library does not delete the
-/// key after an unanswered acquire.
-pub(super) fn without_expiry() -> [(&'static str, SettingValue); 2] {
-    [("expiry", false.into()), ("clean-up", false.into())]
-}
-
 fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     let mut settings = client(options);
     settings.extend(polls_every(options.span("sleep")));
@@ -167,7 +161,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
             return Err(conflict("timeout", "it is cut to whole milliseconds", "write at least \"1ms\""));
         }
         Some(timeout) => settings.extend(with_expiry(timeout)),
-        None => settings.extend(without_expiry()),
+        None => settings.push(("expiry", false.into())),
     }
     Ok(deployed(options, settings))
 }

@@ -2,7 +2,7 @@
 
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, deployed};
 use super::option::{FLAG, NO_TIMEOUT, TIME, as_timeout, time_if_set, version};
-use super::{AFTER_UNKNOWN, LOST_RELEASE};
+use super::without_clean_up;
 use crate::data_sheet::declare::number;
 use fencepost_model::{
     MakeValue, MappedSettings, OlderDefaults, OptionConflict, Preset, PresetOption, Settings, Span, VERSION,
@@ -49,7 +49,6 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     warnings,
     not_modelled: &[
-        AFTER_UNKNOWN,
         "when the last replica has gone, the library needs about 3 s to stop waiting for it; the model stops at once",
         "a retried unlock counts only once in the library; in the model a release without an answer releases all \
          nested holds",
@@ -59,7 +58,6 @@ pub(super) const PRESET: Preset = Preset {
          waits for one",
         "after a restart of the server, the library may need seconds to reconnect; the model does so at once",
         Preset::MAY_HIDE_HARM,
-        LOST_RELEASE,
         "the lock belongs to a thread, so a late `unlock` can free the next lock of that thread",
         "the pauses between retries are random and grow, so the last retry in time may come sooner",
     ],
@@ -125,6 +123,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("drift-allowance", 0.into()),
         ("command-timeout", as_timeout(options.span("timeout"))),
     ];
+    settings.extend(without_clean_up());
     if renew > Span::ZERO {
         // Seen in 4.8.0: the first renewal gets `NOSCRIPT`, and loads its script.
         settings.push(("loads-script", true.into()));

@@ -1,8 +1,8 @@
 //! `Mutex` of redsync.
 
+use super::DATA_CUT_OFF;
 use super::deployment::{PERSISTENCE, PROMOTION, REPLICAS, SERVERS, deployed, on_independent_servers};
 use super::option::{FACTOR, FLAG, NO_TIMEOUT, TIME, as_timeout, conflict, time_if_set};
-use super::{AFTER_UNKNOWN, DATA_CUT_OFF, LOST_RELEASE};
 use crate::data_sheet::declare::number;
 use fencepost_model::{MappedSettings, OptionConflict, Preset, Settings, Span};
 
@@ -30,6 +30,8 @@ pub(super) const PRESET: Preset = Preset {
         /// of go-redis: how long it waits for an answer, 3 s by default in version 9.14; `0s` for `-1`: no time-out
         "ReadTimeout" = Span::from_secs(5), TIME
             => "node-timeout = ReadTimeout, extend-timeout = 4 × ReadTimeout; on one server command-timeout; 0s: an hour";
+        /// not an option of the library: the interval at which your program calls `Extend`; `0s` for never
+        "extend-every" = Span::ZERO, TIME => "renew = extend-every; your program stops when `Until()` has passed";
         SERVERS;
         REPLICAS;
         PROMOTION;
@@ -39,18 +41,16 @@ pub(super) const PRESET: Preset = Preset {
     convert,
     warnings,
     not_modelled: &[
-        AFTER_UNKNOWN,
         "`Until()` is a deadline; clients check it only if the file says `obeys-deadline = true`",
         "`Unlock`, and on one server `Extend`, have no time-out unless their context has one",
         "after a failed attempt, the library waits until each server has released; the model does not",
         "`WithFailFast`, `WithShufflePools` and `WithSetNXOnExtend`",
         Preset::MAY_HIDE_HARM,
-        LOST_RELEASE,
         DATA_CUT_OFF,
     ],
 };
 
-/// Without a deadline, as in `Extend`, go-redis sends a command this often before it gives up.
+/// Without a deadline, as in `Extend` and `Unlock`, go-redis sends a command this often before it gives up.
 const READ_ATTEMPTS: u64 = 4;
 
 /// The time for which go-redis waits for a server that does not answer.
@@ -104,6 +104,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("retry-min", as_timeout(least)),
         ("retry-max", as_timeout(most)),
         ("reuse-value", reuses_value(options).into()),
+        ("release-tries", READ_ATTEMPTS.into()),
+        ("renew", options.span("extend-every").into()),
     ];
     let timeout = as_timeout(silent_for(options));
     if options.number("servers") == 1 {
@@ -116,6 +118,7 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
     }
     let read = time_if_set(options, "ReadTimeout").unwrap_or(NO_TIMEOUT);
     settings.push(("node-timeout", timeout));
+    settings.extend(time_if_set(options, "extend-every").map(|_| ("extensions", 1_000_000.into())));
     settings.push(("extend-timeout", as_timeout(read.saturating_mul(READ_ATTEMPTS))));
     Ok(on_independent_servers(options, settings))
 }

@@ -11,12 +11,22 @@ fn after_pause(lock: &str, measured: &str) -> Headroom {
 
 #[test]
 fn the_headroom_is_the_cell_minus_the_measurement() {
-    let lock = "lock = 'coordinator'\njob = { lease = '3s', work = '1s' }";
+    let lock = "lock = 'coordinator'\njob = { lease = '3s', work = '1s', write-timeout = '1m' }";
     assert_eq!(safe_millis(lock, &[HolderPauses]), Some(1_800));
     assert_eq!(after_pause(lock, "500ms"), Headroom::Left(Span::from_millis(1_300).0));
     assert_eq!(after_pause(lock, "1800ms"), Headroom::Left(0));
     assert_eq!(after_pause(lock, "2s"), Headroom::Short(Span::from_millis(200).0));
     assert_eq!(after_pause(&format!("{lock}\ngate = 'if-version'"), "2s"), Headroom::Unlimited);
+}
+
+#[test]
+fn the_time_out_of_a_write_limits_the_headroom_for_a_pause() {
+    let file = "lock = 'coordinator'\njob = { lease = '10s', work = '1s' }\nenvironment.pause.max = '2s'";
+    let short = headroom(file, Hazard::Pause);
+    assert_eq!(short.headroom, Headroom::Short(Span::from_millis(1_020).0));
+    let [change] = &short.changes[..] else { panic!("one change helps") };
+    let patient = format!("'1s', write-timeout = '{}' }}", change.now.as_deref().unwrap());
+    assert!(headroom(&file.replace("'1s' }", &patient), Hazard::Pause).headroom.is_enough());
 }
 
 #[test]
@@ -35,7 +45,7 @@ fn the_named_lease_gives_the_wanted_headroom() {
 #[test]
 fn a_figure_that_the_file_lacks_is_asked_for() {
     let lock = "lock = { preset = 'redis-py', timeout = '20s', persistence = 'aof-always' }";
-    assert_eq!(after_pause(lock, "1s"), Headroom::NotKnown(MissingFigure::Holds));
+    assert_eq!(after_pause(lock, "500ms"), Headroom::NotKnown(MissingFigure::Holds));
     let file = format!("{lock}\njob.work = '1s'\nenvironment.failover.detect = '1s'");
     assert_eq!(headroom(&file, Hazard::Failover).headroom, Headroom::NotKnown(MissingFigure::Deployment));
 }

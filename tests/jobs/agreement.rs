@@ -4,12 +4,12 @@ use super::event;
 use crate::support::TempProject;
 use serde_json::Value;
 
-/// Each job has a lease of 30 s and work of 20 s. `margin` is the lease minus the work, or minus the time between two renewals.
+/// Each job has a lease of 30 s, work of 20 s, and writes that never time out. `margin` is the lease minus the work, or minus the time between two renewals.
 fn assert_headroom_is_restored(preset: &str, margin: f64) {
     let project = TempProject::new();
     let file = |lease: &str| {
         format!(
-            "lock.preset = '{preset}'\njob = {{ lease = '{lease}', work = '20s' }}\nenvironment.pause.max = '25s'"
+            "lock.preset = '{preset}'\njob = {{ lease = '{lease}', work = '20s', write-timeout = '1day' }}\nenvironment.pause.max = '25s'"
         )
     };
     project.write("lock.toml", file("30s"));

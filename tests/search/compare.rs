@@ -180,3 +180,42 @@ fn a_lock_of_ones_own_takes_the_numbers_of_a_job() {
     let project = TempProject::with_planted_locks("unused.toml", "");
     project.run("compare mine --lease 2s").expect(0, &["\nmine ", "pause > 1.5 s"]);
 }
+
+/// The write takes up to 20 ms. Meanwhile the holder releases, and a rival acquires and reads, in four messages of 1 ms.
+#[test]
+fn a_pause_uses_up_the_time_out_of_a_write_whatever_the_lease_is() {
+    for (lease, renew, timeout) in [("10s", None, 1), ("60s", Some(Span::from_secs(20)), 1), ("30s", None, 4)]
+    {
+        let job = Job { renew, write_timeout: Some(Span::from_secs(timeout)), ..job(lease, "1s") };
+        let safe = job::safe_seconds(&margin(&row("redis", job), JobScenario::PausedWrite));
+        let exact = timeout as f64 - 0.016;
+        assert!((exact * 0.95..=exact).contains(&safe), "{lease}: {safe}");
+    }
+}
+
+#[test]
+#[ignore = "needs the gate"]
+fn a_named_policy_of_eviction_is_injected() {
+    let project = TempProject::new();
+    project.run("compare redis --lease 2s").expect(0, &["Redis evicts no key", "(pause > "]);
+    for locks in ["redis", "redlock", "redis redlock"] {
+        let text = project
+            .run(&format!("compare {locks} --lease 2s --set eviction=volatile-lru"))
+            .expect(0, &["any key eviction"]);
+        assert!(!text.contains("evicts no key") && text.contains("noeviction"), "{text}");
+    }
+}
+
+#[test]
+fn renewal_can_be_switched_off_for_etcd_and_on_for_redsync() {
+    let renewed = |renew: u64, job: Job| Job { renew: Some(Span::from_secs(renew)), ..job };
+    let breaks_without_fault = |lock, job| {
+        let stop = fencepost::StopFlag::new();
+        !job::what_if(&stop).works(&row(lock, job))
+    };
+    for lock in ["etcd", "redsync"] {
+        assert!(breaks_without_fault(lock, renewed(0, job("6s", "9s"))), "{lock}");
+        assert!(!breaks_without_fault(lock, renewed(2, job("6s", "9s"))), "{lock}");
+    }
+    assert!(!breaks_without_fault("etcd", renewed(0, job("60s", "1s"))));
+}

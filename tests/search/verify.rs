@@ -212,6 +212,7 @@ fn bugs_of_every_kind_are_found_without_their_scenarios() {
         ("redlock", "no-drift-margin"),
         ("redis", "setnx-then-expire"),
         ("paxos", "accepted-not-durable"),
+        ("raft", "no-sync-at-start"),
     ] {
         let args = format!("detection --lock {lock} --defect {bug} --effort 0.2 --starts 0 --twin-runs 0");
         TempProject::new().run(&args).expect(0, &["1 of 1 defects found without a scenario"]);

@@ -338,3 +338,30 @@ fn many_clients_are_not_mistaken_for_a_busy_loop() {
         .run();
     assert!(!run.verdict(property_name::WELL_BEHAVED).is_violated(), "{:?}", run.misbehaviour());
 }
+
+/// Two of three disks are stuck from 2 s to 5 s, and their servers are killed and start again in that time.
+#[test]
+fn a_kill_does_not_finish_a_sync_on_a_stuck_disk() {
+    let grants_meanwhile = |lock: &str, defects: &str| {
+        let project = crate::support::TempProject::new();
+        let stuck = if lock == "raft" { "'followers'" } else { "['node-1', 'node-2']" };
+        project.write(
+            "s.toml",
+            format!(
+                "title = 't'\nlength = '6s'\nlock = '{lock}'\nvariant.it.defects = [{defects}]\nclients.count = 2\n\
+                 workload = {{ hold = '10ms', think = '0ms' }}\n\
+                 fault = [{{ at = '2s', stall = {{ who = {stuck}, hold = '3s' }} }}, \
+                 {{ at = '2100ms', kill = {{ who = {stuck}, restart-after = '10ms' }} }}]"
+            ),
+        );
+        let lines = (0..8).map(|seed| project.run(&format!("replay s.toml@{seed} --export jsonl")).stdout);
+        let lines = String::from_iter(lines);
+        let events = lines.lines().map(|line| serde_json::from_str::<serde_json::Value>(line).unwrap());
+        let grants =
+            Vec::from_iter(events.filter(|it| it["op"] == "granted").map(|it| it["t"].as_f64().unwrap()));
+        assert!(!grants.is_empty());
+        grants.iter().any(|at| (2.1e9..5e9).contains(at))
+    };
+    assert!(!grants_meanwhile("raft", "") && !grants_meanwhile("quorum", ""));
+    assert!(grants_meanwhile("raft", "'no-sync-at-start'"));
+}

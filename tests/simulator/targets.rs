@@ -103,7 +103,9 @@ fn a_title_and_a_lock_are_a_scenario() {
     let project = TempProject::new();
     for (lock, name) in [("'quorum'", "quorum"), ("{ preset = 'redis-py' }", "redis-py")] {
         project.write("s.toml", format!("title = 'Short'\nlock = {lock}\nsettings.ttl = '3s'"));
-        assert!(!project.run("run s.toml --seeds 1").expect(0, &[name, "nothing broke"]).contains("note:"));
+        let text = project.run("run s.toml --seeds 1").expect(0, &[name, "nothing broke"]);
+        // A preset always names the gaps of its model.
+        assert!(!text.replace("note: redis-py:", "").contains("note:"), "{text}");
     }
 }
 

@@ -93,3 +93,23 @@ fn a_run_outlasts_the_last_job_that_was_claimed() {
     };
     assert_eq!([5, 6].map(finishes_work), [false, true], "older plans keep their length");
 }
+
+/// The write takes 200 ms, and a pause has left 10 ms of its time-out.
+#[test]
+fn a_pause_that_uses_up_the_time_out_of_a_write_is_no_bug() {
+    let run = |early_timer: bool| {
+        let project = crate::support::TempProject::new();
+        project.write(
+            "s.toml",
+            format!(
+                "title = 't'\nseeds = 5\nlength = '5s'\nlock = 'redis'\nsettings = {{ ttl = '30s', renew = '10s' }}\n\
+                 workload = {{ hold = '100ms', early-timer = {early_timer}, obeys-deadline = false }}\n\
+                 network.links = [{{ from = 'c1', to = 'resource', latency = '200ms' }}]\n[[fault]]\n\
+                 at-point = {{ kind = 'send', message = 'write', who = 'c1' }}\npause = {{ who = 'c1', hold = '990ms' }}"
+            ),
+        );
+        project.run("run s.toml --ask")
+    };
+    run(false).expect(0, &["nothing broke"]);
+    run(true).expect(0, &["lost updates"]);
+}

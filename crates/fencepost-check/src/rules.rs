@@ -41,6 +41,8 @@ pub struct Rules {
 
     /// Whether the workload's owners check their deadline before each operation.
     pub obeys_deadline: bool,
+    /// Whether the time-out of an operation starts before it is sent.
+    pub has_early_timer: bool,
     /// Whether some owners hold the lock only to read.
     pub has_readers: bool,
     /// The sites whose gate lets one write per version through.
@@ -181,6 +183,7 @@ impl Rules {
             call_time: (plan.network.longest_latency() + plan.disk.longest_sync())
                 .saturating_mul(MESSAGES_PER_CALL),
             obeys_deadline: plan.workload.obeys_deadline,
+            has_early_timer: plan.workload.has_early_timer,
             has_readers: plan.workload.has_readers(),
             checks_versions: gates
                 .into_iter()
@@ -289,6 +292,7 @@ impl Default for Rules {
             features: Features::default(),
             call_time: Span::ZERO,
             obeys_deadline: true,
+            has_early_timer: false,
             has_readers: false,
             checks_versions: Vec::new(),
             period: Span::from_secs(1),

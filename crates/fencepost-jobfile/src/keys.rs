@@ -125,7 +125,12 @@ pub const JOB: TableSpec = TableSpec {
     keys: &[
         key("lease", JOB_TIME, "the lock's own", "length of the lease"),
         key("work", JOB_TIME, "the longest of `holds`, or 15 % of the lease", "longest work under the lock"),
-        key("renew", JOB_TIME, "the lock's own", "time between two renewals in the background"),
+        key(
+            "renew",
+            Time { min: Span::ZERO, max: *JOB_TIMES.end() },
+            "the lock's own",
+            "time between two renewals in the background; `0s` for none",
+        ),
         key(
             "servers",
             Count { min: 1, max: 1_000 },
@@ -319,6 +324,7 @@ pub const MARGINS: TableSpec = TableSpec {
         key("late-write", TIME, ABSENT, "the time for which a holder is cut off from the data too"),
         key("clock-skew", TIME, ABSENT, "the error of a clock"),
         key("pause", TIME, ABSENT, "the time for which a holder or a server stops"),
+        key("eviction", TIME, ABSENT, "an evicted key, which has no size"),
         key("other-faults", TIME, ABSENT, "a failover while replication lags"),
         key(
             "pause-in-a-partition",

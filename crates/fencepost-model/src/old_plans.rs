@@ -31,6 +31,8 @@ pub struct SimulationRules {
     pub sleeps_between_renewals: bool,
     /// Sentinels wait out each idle period of a run whose faults strike only clients.
     pub spared_sentinels_rest: bool,
+    /// The syncs of a killed process never finish, and a server may sync before it starts again.
+    pub kill_drops_syncs: bool,
 }
 
 impl SimulationRules {
@@ -47,6 +49,7 @@ impl SimulationRules {
             outlasts_last_job: format >= 6,
             sleeps_between_renewals: format >= 7,
             spared_sentinels_rest: format >= 8,
+            kill_drops_syncs: format >= 8,
         }
     }
 

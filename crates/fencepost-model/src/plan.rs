@@ -169,6 +169,9 @@ pub struct WorkloadPlan {
     pub patience: Span,
     /// The time after which the outcome of an operation at the resource counts as unknown.
     pub resource_timeout: Span,
+    /// Whether that time begins before the operation is sent, so that a pause can use it up.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_early_timer: bool,
     /// Whether an owner checks its deadline before each operation.
     pub obeys_deadline: bool,
     #[serde(default, skip_serializing_if = "Commit::is_at_once")]
@@ -215,6 +218,7 @@ impl Default for WorkloadPlan {
             per_owner: None,
             patience: Span::from_secs(5),
             resource_timeout: Span::from_secs(1),
+            has_early_timer: false,
             obeys_deadline: true,
             commit: Commit::AtOnce,
             provider: None,
@@ -271,6 +275,15 @@ impl Default for Budget {
 }
 
 impl Plan {
+    /// Whether a target has nothing but clients and their owners.
+    #[doc(hidden)]
+    pub fn are_clients(&self, target: &Target) -> bool {
+        target.members().iter().all(|member| match member {
+            Target::Named(name) => self.clients.iter().any(|it| it.name == *name || it.owners.contains(name)),
+            other => matches!(other, Target::Holder | Target::Clients),
+        })
+    }
+
     #[doc(hidden)]
     pub const fn tcp_schedule(&self) -> TcpSchedule {
         TcpSchedule { first: self.network.retransmit, is_like_linux: self.rules.linux_tcp }

@@ -13,6 +13,7 @@ use fencepost_model::{SettingSpec, SettingValue, Settings, Span};
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Adjustment {
     Lease(Span),
+    /// Zero stands for no renewal.
     Renewal(Span),
     Servers(u64),
     Tokens,
@@ -22,6 +23,7 @@ impl Adjustment {
     fn is_true_of(self, variant: &Variant) -> bool {
         match self {
             Adjustment::Lease(lease) => variant.lease() == Some(lease),
+            Adjustment::Renewal(Span::ZERO) => variant.renewal().is_none(),
             Adjustment::Renewal(interval) => {
                 [variant.configured_renewal(), variant.time("renew")].contains(&Some(interval))
                     && variant.renewal().is_some()
@@ -35,7 +37,7 @@ impl Adjustment {
     fn values(self) -> Vec<SettingValue> {
         match self {
             Adjustment::Lease(lease) => vec![lease.into()],
-            Adjustment::Renewal(interval) => vec![interval.into(), true.into()],
+            Adjustment::Renewal(interval) => vec![interval.into(), (interval > Span::ZERO).into()],
             Adjustment::Servers(count) => vec![count.into(), count.saturating_sub(1).into(), "async".into()],
             Adjustment::Tokens => vec![true.into()],
         }

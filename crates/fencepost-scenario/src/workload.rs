@@ -83,6 +83,7 @@ fn with_overrides(
     set(&mut workload.ask_status, section.rate("ask-status", errors));
     workload.last_arrives = section.span("last-arrives", errors).or(workload.last_arrives);
     workload.first_work_ends = section.span("first-work-ends", errors).or(workload.first_work_ends);
+    set(&mut workload.has_early_timer, section.flag("early-timer", errors));
     set(&mut workload.skips_idle, section.flag("skip-idle", errors));
     workload
 }

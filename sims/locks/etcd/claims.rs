@@ -1,14 +1,15 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::EtcdSettings;
-use crate::shared::owner_claims::{StopsInTime, always, owner_claims, service_claims};
+use crate::shared::owner_claims::{StopsInTime, always, not_claimed, owner_claims, service_claims};
 use fencepost_model::property_name::*;
 use fencepost_model::{Claim, ClaimContext};
 
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
     let settings = EtcdSettings::of(context.settings);
     let mut claims = service_claims();
-    claims.push(always(FAIR));
+    // Waiting uses up a lease without keep-alives, and can cost a client its place in the queue.
+    claims.push(if settings.keeps_alive() { always(FAIR) } else { not_claimed(USABLE_LEASE) });
     claims.extend(owner_claims(&ways_to_stop_in_time(&settings), context));
     if settings.campaign && !settings.deadline {
         // Drop the claims that etcd's `Election.Campaign` breaks. It reports success, with a stale token,

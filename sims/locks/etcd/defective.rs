@@ -22,7 +22,9 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
         }
         let opened = self.open_session(ask).await;
         if let Reply::Done(session) = &opened {
-            session.keep_alive();
+            if self.settings.keeps_alive() {
+                session.keep_alive();
+            }
             self.idle.borrow_mut().push(session.clone());
         }
         opened

@@ -75,7 +75,9 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
             Some(session) => Reply::Done(session),
             None => self.open_session(ask).await,
         };
-        if let Reply::Done(session) = &session {
+        if let Reply::Done(session) = &session
+            && self.settings.keeps_alive()
+        {
             session.keep_alive();
         }
         session
@@ -89,7 +91,8 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
     pub(super) fn return_to_pool(&self, session: &Rc<EtcdSession<E, P>>) {
         // Stop the session's keep-alives and put it back in the pool. Skip this with the defect
         // `identity-per-session`: the shared session never left the pool, and another owner may be using it.
-        if !self.settings.has(EtcdDefect::IdentityPerSession) {
+        // A lease without keep-alives serves only one acquire.
+        if !self.settings.has(EtcdDefect::IdentityPerSession) && self.settings.keeps_alive() {
             session.stop_keep_alive();
             self.idle.borrow_mut().push(session.clone());
         }
@@ -174,9 +177,10 @@ impl<E: Env, P: Members<EtcdKeyspace>> EtcdLock<E, P> {
 
     /// Renews the session right after a grant, and returns whether it is still alive. This gives the owner a
     /// fresh deadline; the old one may be wrong, because the monotonic clock stops while the machine sleeps.
-    /// Returns `true` without renewing if the `deadline` setting is off.
+    /// Returns `true` without renewing if the `deadline` setting is off, or if there are no keep-alives.
     async fn is_renewed(&self, ask: &TimedAcquire, session: &EtcdSession<E, P>) -> bool {
         !self.settings.deadline
+            || !self.settings.keeps_alive()
             || (matches!(session.renew(ask.answer_by).await, Extended::Until(_)) && !session.has_ended())
     }
 }

@@ -25,8 +25,9 @@ settings! {
         members: u64 = 3, SERVERS;
         /// length of the lease: how long a session lasts without a keep-alive
         ttl: Span = Span::from_secs(10), LEASE;
-        /// interval between keep-alives; the default stands for a third of `ttl`, as in etcd's clients, up to an hour
-        renew: Span = USUAL_RENEWAL, LEASE;
+        /// interval between keep-alives; the default stands for a third of `ttl`, as in etcd's clients, up to an hour;
+        /// `0s` for none, so that the lease runs from the beginning of the acquire
+        renew: Span = USUAL_RENEWAL, PART_OF_LEASE;
         /// whether the owner is told when its lease ends; the package `concurrency` does not tell it
         deadline: bool = true;
         /// whether the owner is told when its session has ended; in Go, whether the program watches `Done()`
@@ -72,6 +73,10 @@ impl EtcdSettings {
     /// The interval between keep-alives: `renew`, or a third of the lease if it has its default.
     pub fn renewal(&self) -> Span {
         if self.renew == USUAL_RENEWAL { Span(self.ttl.0 / 3).min(USUAL_RENEWAL) } else { self.renew }
+    }
+
+    pub(super) fn keeps_alive(&self) -> bool {
+        self.renew > Span::ZERO
     }
 
     /// The longest interval between two keep-alives if the servers answer immediately.
@@ -124,5 +129,8 @@ pub(super) fn unused(settings: &Settings) -> Vec<UnusedValue> {
     let why = format!(
         "{USUAL_RENEWAL} is the default, and stands for a third of `ttl` here; write a slightly shorter time"
     );
-    Unused::of(settings).replaced(etcd.renewal() != etcd.renew, "renew", &why).list()
+    Unused::of(settings)
+        .replaced(etcd.renewal() != etcd.renew, "renew", &why)
+        .idle_without_renewal(settings, &["loss-notice"])
+        .list()
 }

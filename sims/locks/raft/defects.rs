@@ -29,5 +29,7 @@ defects! {
         MembersFromConfig = "members-from-config",
         /// a new member that loses touch with the leader before it has caught up founds a cluster of its own
         JoinerFoundsCluster = "joiner-founds-cluster",
+        /// a server that starts again acknowledges entries that its killed process had written, but not synced
+        NoSyncAtStart = "no-sync-at-start",
     }
 }

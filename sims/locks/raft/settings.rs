@@ -118,6 +118,7 @@ impl RaftSettings {
             snapshot_every: self.snapshot_every,
             defects: LogDefects {
                 vote_not_durable: self.has(RaftDefect::VoteNotDurable),
+                starts_without_sync: self.has(RaftDefect::NoSyncAtStart),
                 reads_from_memory: self.has(RaftDefect::LeaderLeaseStaleRead),
                 forgets_sessions: self.has(RaftDefect::ReentryDoubleCount),
                 deposed_keeps_timers: self.has(RaftDefect::DeposedLeaderRevokes),

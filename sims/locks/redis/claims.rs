@@ -30,8 +30,9 @@ pub(crate) struct StoreAssumptions {
 impl StoreAssumptions {
     /// Returns all claims except progress.
     pub fn claims(&self, context: &ClaimContext<'_>) -> Vec<Claim> {
-        let tokens =
-            if self.settings.fencing { Tokens::Assuming(&self.forgets_nothing) } else { Tokens::None };
+        let keeps_counter =
+            [self.forgets_nothing.clone(), no_eviction(self.settings.eviction, false)].concat();
+        let tokens = if self.settings.fencing { Tokens::Assuming(&keeps_counter) } else { Tokens::None };
         let with_store =
             |(way, delay)| StopsInTime { assumptions: [self.grant_assumptions(), way].concat(), delay };
         let ways: Vec<_> = ways_to_stop_in_time(&self.settings).into_iter().map(with_store).collect();
@@ -49,7 +50,7 @@ impl StoreAssumptions {
             claims.push(claim(REENTRANT, self.forgets_nothing.clone()));
         }
         if self.settings.fencing {
-            claims.push(claim(FENCING, self.forgets_nothing.clone()));
+            claims.push(claim(FENCING, keeps_counter));
         }
         claims.extend(self.settings.passes_on_late_grants().then(|| not_claimed(USABLE_LEASE)));
         claims
@@ -60,12 +61,15 @@ impl StoreAssumptions {
         if self.settings.expiry {
             bounds.push(never(Assumption::NoWallStep));
             bounds.extend(&self.expires_on_time);
-            if self.settings.eviction == Eviction::VolatileRandom {
-                bounds.push(never(Assumption::NoEviction));
-            }
         }
+        bounds.extend(no_eviction(self.settings.eviction, self.settings.expiry));
         bounds
     }
+}
+
+/// Assumptions under which a key with or without an expiry is not evicted.
+pub(crate) fn no_eviction(policy: Eviction, has_expiry: bool) -> Alternative {
+    Vec::from_iter(policy.can_evict(has_expiry).then(|| never(Assumption::NoEviction)))
 }
 
 /// Assumptions under which a release deletes only its own key. Without an owner check, a late one is a forced release.

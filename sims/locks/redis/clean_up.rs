@@ -2,7 +2,7 @@
 
 use super::defective::altered;
 use super::{RedisLock, RedisProof};
-use crate::stores::kv::{CleanUp, Entry, KeyValue, Pace};
+use crate::stores::kv::{CleanUp, Entry, KeyValue, Pace, RetryLimit};
 use fencepost_lock::Env;
 use fencepost_model::{Mono, Span};
 use std::cell::Cell;
@@ -18,6 +18,8 @@ pub(super) struct Unsettled<'a, E: Env, P: KeyValue> {
     sent_before: Option<u64>,
     /// Receives `sent_at` in place of a clean-up, if further attempts will write the same value.
     deferred: Option<&'a Cell<Option<Mono>>>,
+    /// Whether the command is the owner's release.
+    is_release: bool,
 }
 
 impl<'a, E: Env, P: KeyValue> Unsettled<'a, E, P> {
@@ -27,17 +29,31 @@ impl<'a, E: Env, P: KeyValue> Unsettled<'a, E, P> {
         sent_at: Mono,
         deferred: Option<&'a Cell<Option<Mono>>>,
     ) -> Self {
-        Unsettled { lock, entry, sent_at, sent_before: lock.store.commands_sent(), deferred }
+        Unsettled {
+            lock,
+            entry,
+            sent_at,
+            sent_before: lock.store.commands_sent(),
+            deferred,
+            is_release: false,
+        }
     }
 
     pub fn of_release(lock: &'a RedisLock<E, P>, proof: &'a RedisProof<E>) -> Self {
         let sent_at = proof.last_unanswered.unwrap_or(lock.env.mono());
-        Unsettled::of_key(lock, &proof.held.entry, sent_at)
+        Unsettled {
+            lock,
+            entry: &proof.held.entry,
+            sent_at,
+            sent_before: None,
+            deferred: None,
+            is_release: true,
+        }
     }
 
     /// The guard of a key whose acquire has certainly been sent.
     pub fn of_key(lock: &'a RedisLock<E, P>, entry: &'a Entry, sent_at: Mono) -> Self {
-        Unsettled { lock, entry, sent_at, sent_before: None, deferred: None }
+        Unsettled { lock, entry, sent_at, sent_before: None, deferred: None, is_release: false }
     }
 
     pub fn sent_again(&mut self) {
@@ -69,7 +85,12 @@ impl<E: Env, P: KeyValue> Drop for Unsettled<'_, E, P> {
         let slowest = timeout.max(Span(settings.ttl.0 / 1_000));
         let pace = Pace { timeout, slowest, lease: settings.ttl };
         let release = altered(self.entry.release(settings), settings);
-        let clean_up = CleanUp::of(env, store, release, self.sent_at, pace).only_if_sent(self.sent_before);
+        let limit = RetryLimit::of(settings.release_tries, settings.retry_min);
+        let mut clean_up =
+            CleanUp::of(env, store, release, self.sent_at, pace).only_if_sent(self.sent_before).within(limit);
+        if self.is_release {
+            clean_up.count_own_release();
+        }
         drop(if settings.sets_expiry() { clean_up } else { clean_up.without_expiry() });
     }
 }

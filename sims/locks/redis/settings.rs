@@ -62,6 +62,9 @@ settings! {
         /// whether an acquire without an answer is undone in the background; if not, its key stays until it
         /// expires
         clean_up: bool = true;
+        /// how often a release is tried, also the one that undoes a failed acquire; after that, the key stays until it
+        /// expires; 0 for no limit
+        release_tries: u64 = 0, number(0, 101);
         /// whether an owner can take the lock again while it holds it
         reentrant: bool = false;
         /// how an acquire waits while somebody else holds the lock
@@ -164,13 +167,14 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
     let is_retried = redis.command_retries > 0;
     let is_below_cap = redis.pause_before(redis.command_retries) < redis.command_retry_interval;
     let of_retries = ["command-retry-interval", "command-retry-first", "refused-again", "acquire-again"];
-    let of_expiry = ["deadline", "reserve", "drift-allowance", "renew", "max-hold", "eviction", "late-grant"];
+    let of_expiry = ["deadline", "reserve", "drift-allowance", "renew", "max-hold", "late-grant"];
     let too_long = format!(
         "no pause is longer than `command-retry-interval`, which is {}; raise that",
         redis.command_retry_interval
     );
     Unused::of(settings)
         .idle(!redis.expiry, &of_expiry, "the key has no expiry")
+        .idle(!redis.expiry && !redis.eviction.can_evict(false), &["eviction"], "the key has no expiry")
         .idle_without_renewal(
             settings,
             &["loss-notice", "failed-renewal", "spare-connections", "loads-script", "timer-lag"],

@@ -1,7 +1,7 @@
 //! The properties that the lock claims, and under which assumptions.
 
 use super::{NodePersistence, RedlockSettings};
-use crate::redis::claims::own_releases;
+use crate::redis::claims::{no_eviction, own_releases};
 use crate::shared::owner_claims::{
     StopsInTime, Tokens, always, at_most, claim, drift_within, never, not_claimed, owner_claims_with,
 };
@@ -38,6 +38,7 @@ fn grant_assumptions(settings: &RedlockSettings) -> Alternative {
     };
     bounds.splice(..0, own_releases(settings.owner_check));
     bounds.push(never(Assumption::NoWallStep));
+    bounds.extend(no_eviction(settings.eviction, true));
     if settings.replicas > 0 {
         bounds.retain(|bound| bound.assumption != Assumption::DurableNodes);
         bounds.extend(replica_assumptions(settings));

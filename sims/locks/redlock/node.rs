@@ -4,7 +4,7 @@ use super::RedlockLock;
 use super::round::Round;
 use super::votes::Vote;
 use crate::stores::Purpose;
-use crate::stores::kv::{CleanUp, Command, Entry, KeyValue, Silence};
+use crate::stores::kv::{CleanUp, Command, Entry, KeyValue, RetryLimit, Silence};
 use fencepost_lock::Env;
 use fencepost_model::Mono;
 
@@ -52,7 +52,8 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
     /// Returns a guard that deletes our key on this node when dropped. `sent_at` is when the acquire was
     /// sent; the guard keeps retrying for one lease from then, in case the acquire arrives late.
     pub(super) fn clean_up(&self, node: &P, entry: &Entry, sent_at: Mono) -> CleanUp<E, P> {
-        CleanUp::of(&self.env, node, entry.remove(), sent_at, self.settings.pace())
+        let limit = RetryLimit::of(self.settings.release_tries, self.settings.retry_min);
+        CleanUp::of(&self.env, node, entry.remove(), sent_at, self.settings.pace()).within(limit)
     }
 
     /// Sends `SET key value NX PX ttl` to one node. A node that has long been silent has to answer a read first.
@@ -95,6 +96,7 @@ impl<E: Env, P: KeyValue> RedlockLock<E, P> {
     ) -> Vote {
         let sent_at = if let NodeState::Unanswered(sent_at) = state { sent_at } else { self.env.mono() };
         let mut clean_up = self.clean_up(node, entry, sent_at);
+        clean_up.count_own_release();
         match state {
             NodeState::Key => clean_up.answered(),
             NodeState::Nothing => clean_up.forget(),

@@ -7,6 +7,7 @@ use crate::data_sheet::declare::{
 use crate::data_sheet::unused::Unused;
 use crate::redis_failover::ReplicaSettings;
 use crate::shared::background_renewal::{RenewalRetries, renewed};
+use crate::stores::kv::Eviction;
 use crate::stores::kv::{Pace, Persistence};
 use fencepost_lock::{AnyLock, Env};
 use fencepost_model::{SettingSpec, Settings, Span, UnusedValue};
@@ -65,6 +66,8 @@ settings! {
         drift_allowance: u64 = 1_000, DRIFT;
         /// what survives a restart of a server
         persistence: NodePersistence = NodePersistence::None;
+        /// what a server evicts when its memory is full
+        eviction: Eviction = Eviction::Never;
         /// how often a lease may be extended, so that nobody keeps the lock for ever
         extensions: u64 = 1_000, number(0, 1_000_000);
         /// shortest pause between two attempts
@@ -84,6 +87,9 @@ settings! {
         /// whether a release checks whose key it is; if not, it is a plain `DEL`, and a late one frees the lock
         /// of the next holder
         owner_check: bool = true;
+        /// how often a release is tried, also the one that undoes a failed acquire; after that, the key stays until it
+        /// expires; 0 for no limit
+        release_tries: u64 = 0, number(0, 101);
     }
     adjust RedlockSettings::with_ordered_pauses
 }

@@ -7,7 +7,7 @@ use crate::redis::Keys;
 use crate::redis_failover::group_member;
 use crate::shared::system_parts::{SystemParts, Systems, with_deployed_nodes};
 use crate::stores::kv::failover::SimFailoverKeyValue;
-use crate::stores::kv::{Eviction, KvDefects, KvServer, SimKeyValue};
+use crate::stores::kv::{KvDefects, KvServer, SimKeyValue};
 use fencepost_lock::{AnyLock, ErasedLock, Lock};
 use fencepost_model::{Plan, Roster};
 use fencepost_sim::{ClientContext, Projection, Server, SimEnv};
@@ -50,7 +50,7 @@ fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
     let settings = RedlockSettings::of_plan(plan);
     let defects =
         KvDefects { keeps_torn_tail: settings.has(RedlockDefect::TornTailKept), ..KvDefects::default() };
-    let node = KvServer::new(settings.persistence.of_server(), Eviction::Never).with_defects(defects);
+    let node = KvServer::new(settings.persistence.of_server(), settings.eviction).with_defects(defects);
     let node = match settings.silence() {
         Some(silence) => node.with_delayed_restarts(silence),
         None => node,

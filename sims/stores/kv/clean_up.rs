@@ -23,6 +23,22 @@ struct Undo<E, P> {
     /// The port's count of commands before the acquire; `None` if the clean-up does not depend on it.
     sent_before: Option<u64>,
     key_expires: bool,
+    /// `None` if the delete is repeated until it is known to have worked.
+    limit: Option<RetryLimit>,
+}
+
+/// The number of times that a library sends a release before it gives up, and the pause in between.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct RetryLimit {
+    tries: u64,
+    pause: Span,
+}
+
+impl RetryLimit {
+    /// `None` for 0 tries, which is the setting for no limit.
+    pub fn of(tries: u64, pause: Span) -> Option<RetryLimit> {
+        (tries > 0).then_some(RetryLimit { tries, pause })
+    }
 }
 
 /// The time-outs and retry intervals for deleting a key that an abandoned acquire may have set.
@@ -43,7 +59,16 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
         let (env, server) = (env.clone(), server.clone());
         let sent_at = Some(sent_at);
         CleanUp {
-            undo: Some(Undo { env, server, removal, sent_at, pace, sent_before: None, key_expires: true }),
+            undo: Some(Undo {
+                env,
+                server,
+                removal,
+                sent_at,
+                pace,
+                sent_before: None,
+                key_expires: true,
+                limit: None,
+            }),
         }
     }
 
@@ -58,6 +83,18 @@ impl<E: Env, P: KeyValue> CleanUp<E, P> {
     pub fn without_expiry(mut self) -> Self {
         self.undo.iter_mut().for_each(|undo| undo.key_expires = false);
         self
+    }
+
+    /// Makes the clean-up give up as a library does. It then also ends at its first answer.
+    pub(crate) fn within(mut self, limit: Option<RetryLimit>) -> Self {
+        self.undo.iter_mut().for_each(|undo| undo.limit = limit);
+        self
+    }
+
+    /// Records that the owner sends a release itself, which counts as the first try.
+    pub(crate) fn count_own_release(&mut self) {
+        let limits = self.undo.iter_mut().filter_map(|undo| undo.limit.as_mut());
+        limits.for_each(|limit| limit.tries -= 1);
     }
 
     /// Records that the acquire was answered. It can no longer arrive late, so the clean-up may stop after
@@ -92,7 +129,10 @@ impl<E: Env, P: KeyValue> Drop for CleanUp<E, P> {
             && (undo.sent_before.is_none() || undo.sent_before != undo.server.commands_sent())
         {
             let env = undo.env.clone();
-            env.spawn(undo.run());
+            match undo.limit {
+                None => env.spawn(undo.run()),
+                Some(limit) => env.spawn(undo.run_within(limit)),
+            };
         }
     }
 }
@@ -118,6 +158,16 @@ impl<E: Env, P: KeyValue> Undo<E, P> {
                 Reply::Done(_) if self.env.skips_long_waits() => gap.saturating_mul(4).min(self.pace.lease),
                 _ => gap.saturating_mul(2).min(self.pace.slowest),
             };
+        }
+    }
+
+    async fn run_within(self, limit: RetryLimit) {
+        for _ in 0..limit.tries {
+            let until = self.env.mono() + self.pace.timeout;
+            if let Reply::Done(_) = self.server.run(Purpose::Release, self.removal.clone(), until).await {
+                return;
+            }
+            self.env.sleep(limit.pause).await;
         }
     }
 

@@ -32,6 +32,29 @@ words! {
         Never = "noeviction",
         /// a random key that has an expiry
         VolatileRandom = "volatile-random",
+        /// a key that has an expiry, as in most managed services; the model picks one at random
+        VolatileLru = "volatile-lru",
+        /// a key that has an expiry; the model picks one at random
+        VolatileLfu = "volatile-lfu",
+        /// a key that has an expiry; the model picks one at random
+        VolatileTtl = "volatile-ttl",
+        /// a random key, even the counter of tokens
+        AllKeysRandom = "allkeys-random",
+        /// any key, even the counter of tokens; the model picks one at random
+        AllKeysLru = "allkeys-lru",
+        /// any key, even the counter of tokens; the model picks one at random
+        AllKeysLfu = "allkeys-lfu",
+    }
+}
+
+impl Eviction {
+    /// Whether a key with or without an expiry can be evicted.
+    pub(crate) const fn can_evict(self, has_expiry: bool) -> bool {
+        match self {
+            Eviction::Never => false,
+            Eviction::AllKeysRandom | Eviction::AllKeysLru | Eviction::AllKeysLfu => true,
+            _ => has_expiry,
+        }
     }
 }
 

@@ -6,7 +6,7 @@
 //! expiry. Expired keys are removed when they are touched, and by a cycle that samples them.
 
 use super::log::Rows;
-use super::{Answer, Command, KeyLimit, Script};
+use super::{Answer, Command, Eviction, KeyLimit, Script};
 use fencepost_model::{EndReason, RowChange, Span, StoreValue};
 use fencepost_resp::{Value, is_expired};
 use std::ops::Bound;
@@ -212,11 +212,11 @@ impl Keyspace {
         }
     }
 
-    /// Removes one of the keys that have an expiry, chosen by the random bits `random`.
-    pub fn evict(&mut self, random: u64) {
-        let rank = (u128::from(random) * self.expiring as u128) >> 64;
-        let mut expiring = self.rows.iter().filter(|(_, row)| row.expires_at.is_some());
-        if let Some(key) = expiring.nth(rank as usize).map(|(key, _)| key.clone()) {
+    /// Removes one of the keys that the policy allows, chosen by the random bits `random`.
+    pub fn evict(&mut self, policy: Eviction, random: u64) {
+        let mut candidates = self.rows.iter().filter(|(_, row)| policy.can_evict(row.expires_at.is_some()));
+        let rank = (u128::from(random) * candidates.clone().count() as u128) >> 64;
+        if let Some(key) = candidates.nth(rank as usize).map(|(key, _)| key.clone()) {
             self.remove(&key, EndReason::Evicted);
         }
     }
@@ -534,9 +534,9 @@ mod tests {
     fn only_keys_with_an_expiry_are_evicted() {
         let mut keys = Keyspace::default();
         keys.execute(&Command::SetIfAbsent { key: "a".into(), value: StoreValue::Opaque(1), lives: None }, 0);
-        keys.evict(0);
+        keys.evict(Eviction::VolatileRandom, 0);
         keys.execute(&set(1, 100), 0);
-        keys.evict(u64::MAX);
+        keys.evict(Eviction::VolatileRandom, u64::MAX);
         let evicted = RowChange::Removed { reason: EndReason::Evicted };
         assert_eq!(keys.take_changes().next_back(), Some((key(), evicted)));
         assert!(!keys.has_expiring_keys());

@@ -14,6 +14,7 @@ mod port;
 mod script_texts;
 mod silence;
 
+pub(crate) use clean_up::RetryLimit;
 pub use clean_up::{CleanUp, Pace};
 pub use command::{Answer, Command, KeyLimit, Script};
 pub use durability::{Eviction, Persistence, RequiredCopies};

@@ -199,7 +199,9 @@ impl KvServer {
             Input::Replicate(event) => self.replicate(world, event),
             // A replica evicts only what its primary evicts (`replica-ignore-maxmemory yes`).
             Input::Evict if self.is_replica() => {}
-            Input::Evict if self.eviction == Eviction::VolatileRandom => self.keys.evict(world.random()),
+            Input::Evict if self.eviction != Eviction::Never => {
+                self.keys.evict(self.eviction, world.random())
+            }
             Input::Evict => {}
             Input::Delete { with_counters } => self.delete_keys(with_counters),
         }
@@ -383,6 +385,10 @@ pub(crate) fn next_beat(world: &mut ServerContext<'_>, every: Span) -> Mono {
 }
 
 impl Server for KvServer {
+    fn syncs_at_start(&self) -> bool {
+        true
+    }
+
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
         let found = world.disk().read(FILE).len();
         let whole = drop_torn_tail(world, FILE);
@@ -392,7 +398,8 @@ impl Server for KvServer {
         }
         self.log_length = whole;
         self.log_length_rewritten = whole;
-        world.report_up(boot == StartKind::Again && self.lost_rows);
+        world.report_up(boot == StartKind::Again && std::mem::take(&mut self.lost_rows));
+        self.unacknowledged.clear();
         let now = world.wall().as_millis();
         for (key, was_known) in std::mem::take(&mut self.recovered) {
             let Some(row) = self.keys.row(&key) else { continue };
@@ -519,7 +526,7 @@ impl Server for KvServer {
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {
-        let unpromised = std::mem::take(&mut self.unacknowledged);
+        let unpromised = self.unacknowledged.clone();
         let is_promised = |key: &Arc<str>| !unpromised.contains(key);
         let (mut rows, _) = log::load(world.disk().read(FILE));
         if self.defects.expires_during_replay {
@@ -528,7 +535,7 @@ impl Server for KvServer {
         }
         let memory = self.keys.rows();
         let mut known = memory.keys().chain(rows.keys());
-        self.lost_rows = known.any(|key| is_promised(key) && memory.get(key) != rows.get(key));
+        self.lost_rows |= known.any(|key| is_promised(key) && memory.get(key) != rows.get(key));
         let same_value =
             |key: &Arc<str>, row: &KeyState| memory.get(key).is_some_and(|it| it.value == row.value);
         for (key, row) in rows.iter().filter(|(key, row)| memory.get(*key) != Some(*row)) {

@@ -498,6 +498,10 @@ pub(super) fn digest_of(bytes: &[u8]) -> u64 {
 }
 
 impl<M: StateMachine> Server for LogServer<M> {
+    fn syncs_at_start(&self) -> bool {
+        !self.settings.defects.starts_without_sync
+    }
+
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
         self.load(world, boot);
         world.report_up(false);

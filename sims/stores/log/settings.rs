@@ -39,6 +39,8 @@ pub struct LogSettings {
 pub struct LogDefects {
     /// Term and vote are written but not synced before the other members are told.
     pub vote_not_durable: bool,
+    /// A member that starts again takes its log as durable, without a sync.
+    pub starts_without_sync: bool,
     /// A leader answers reads from memory, without checking that it still leads.
     pub reads_from_memory: bool,
     /// A command that was sent again is applied again.

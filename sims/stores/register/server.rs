@@ -182,6 +182,10 @@ fn version_row(key: &str) -> Arc<str> {
 }
 
 impl Server for RegisterServer {
+    fn syncs_at_start(&self) -> bool {
+        true
+    }
+
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind) {
         let registers = log::load(world.disk().read(FILE));
         let whole = drop_torn_tail(world, FILE);

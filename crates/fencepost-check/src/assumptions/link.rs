@@ -4,10 +4,26 @@ use super::{ExcessCause, Scope};
 use fencepost_model::property_name::{EXCLUSIVE_BELIEF, EXCLUSIVE_GRANT};
 use fencepost_model::{Assumption, Evidence, OwnerId, Site, Span, TenureId};
 
-/// The longest delay of the tenure's messages. Where a lock keeps its owners apart whatever the delays, only an
+/// The longest delay of the tenure's messages, with the time that a pause may have taken from the time-out of a write.
+pub(super) fn longest_delay(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
+    let (delay, cause) = longest_time_on_the_way(scope, id)?;
+    Some((delay + pause_under_timer(scope, id).unwrap_or_default(), cause))
+}
+
+/// The longest stop of the owner while it held the lock. `None` unless timers start early, and an operation has
+/// outlasted the belief.
+fn pause_under_timer(scope: &Scope<'_>, id: TenureId) -> Option<Span> {
+    let state = scope.state;
+    let tenure =
+        state.tenure(id).filter(|it| state.rules().has_early_timer && it.delay_past_belief > Span::ZERO)?;
+    let process = state.process(state.process_of(tenure.owner())?)?;
+    Some(process.stops.longest(tenure.belief.since?, tenure.belief.ended?))
+}
+
+/// The longest travel of the tenure's messages. Where a lock keeps its owners apart whatever the delays, only an
 /// operation that arrives after its owner has stopped can do harm, so no other message counts. Its replies can
 /// be false only if a late acquire has stored the lock again behind the caller's guard.
-pub(super) fn longest_delay(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
+fn longest_time_on_the_way(scope: &Scope<'_>, id: TenureId) -> Option<(Span, ExcessCause)> {
     let tenure = scope.state.tenure(id)?;
     let needs_timely_messages = |property| scope.claim_names(property, Assumption::BoundedDelay);
     let tolerates_delays = ![EXCLUSIVE_GRANT, EXCLUSIVE_BELIEF].into_iter().any(needs_timely_messages);

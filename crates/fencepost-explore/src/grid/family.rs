@@ -25,6 +25,8 @@ fencepost_model::named! {
         Drift = "clock drift",
         /// a holder or a server stops for a while
         Pause = "pause",
+        /// a server is short of memory, and evicts a key
+        Eviction = "eviction",
         /// any other fault, or several kinds together
         Other = "other faults",
         /// the servers refuse connections, and keep their data
@@ -39,6 +41,8 @@ fencepost_model::named! {
         JumpInPartition = "jump in a partition",
         /// a holder is cut off from the servers, and the clocks drift
         DriftInPartition = "drift in a partition",
+        /// a holder pauses after the timer of its write has started, and before the write is sent
+        PausedWrite = "pause before a write",
     }
 }
 
@@ -48,6 +52,8 @@ impl FaultFamily {
     fn of_job_scenario(id: &str) -> Option<FaultFamily> {
         match id {
             "job-drift" => Some(FaultFamily::Drift),
+            "job-evict" => Some(FaultFamily::Eviction),
+            "job-pause-write" => Some(FaultFamily::PausedWrite),
             "job-refused" => Some(FaultFamily::Refused),
             LOST_REPLY_SCENARIO => Some(FaultFamily::LostReply),
             "job-keeps-lock-cut" | "job-keeps-lock-refused" => Some(FaultFamily::KeptLock),
@@ -73,6 +79,11 @@ impl FaultFamily {
         self.alone().is_some()
     }
 
+    /// Whether its runs leave out most of the work, and its margins are told below the table.
+    pub const fn is_aside(self) -> bool {
+        self.is_pair() || matches!(self, FaultFamily::PausedWrite)
+    }
+
     /// Whether a job has these scenarios only if its file asks about them.
     pub const fn is_on_request(self) -> bool {
         matches!(self, FaultFamily::Refused | FaultFamily::LostReply | FaultFamily::KeptLock)
@@ -80,7 +91,8 @@ impl FaultFamily {
 
     /// Whether `[floor.data]` and `[floor.two-holders]` have a key for it.
     pub fn has_key(self) -> bool {
-        !matches!(self, FaultFamily::Drift | FaultFamily::DriftInPartition) && !self.is_on_request()
+        !matches!(self, FaultFamily::Drift | FaultFamily::DriftInPartition | FaultFamily::PausedWrite)
+            && !self.is_on_request()
     }
 
     /// Its name in a job file.
@@ -127,16 +139,16 @@ pub(super) fn is_on_request(scenario: &str) -> bool {
 }
 
 impl Column {
-    /// Whether it measures a fault beside a partition.
-    pub fn is_pair(&self) -> bool {
-        FaultFamily::of_job_scenario(&self.scenario.id).is_some_and(FaultFamily::is_pair)
+    /// See [`FaultFamily::is_aside`].
+    pub fn is_aside(&self) -> bool {
+        FaultFamily::of_job_scenario(&self.scenario.id).is_some_and(FaultFamily::is_aside)
     }
 
     /// Whether this scenario counts for the longest outage of a lock. In a suite, every fault does. A job's scenarios keep
     /// servers down for as long as it takes to do harm, so those would only show that time.
     pub fn counts_for_outage(&self, lock: &GridLock) -> bool {
         match lock.head.job {
-            Some(_) => !self.scenario.hits_servers && !is_on_request(&self.scenario.id) && !self.is_pair(),
+            Some(_) => !self.scenario.hits_servers && !is_on_request(&self.scenario.id) && !self.is_aside(),
             None => !self.faults.is_empty(),
         }
     }

@@ -105,6 +105,6 @@ fn on_own_clock(time: Span, plan: &Plan, began: Option<Instant>) -> Span {
 /// The end of the plan's last fault if that hits a client, or else if it hits servers. Otherwise zero.
 fn fault_ends(plan: &Plan, began: Option<Instant>, of_client: bool) -> Span {
     let Some((fault, began)) = plan.faults.last().zip(began) else { return Span::ZERO };
-    let is_meant = fault.what.target().is_none_or(|target| target.has_only_clients(plan)) == of_client;
+    let is_meant = fault.what.target().is_none_or(|target| plan.are_clients(target)) == of_client;
     if is_meant { began.since(Instant::START) + duration(&fault.what) + JUST } else { Span::ZERO }
 }

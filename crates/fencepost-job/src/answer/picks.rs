@@ -96,7 +96,7 @@ impl Rule {
                 _ => u64::MAX,
             },
             Rule::FewestWeaknesses => {
-                let single = row.two_holders.iter().filter(|it| !it.faults.is_pair());
+                let single = row.two_holders.iter().filter(|it| !it.faults.is_aside());
                 single.filter(|it| it.tolerated != Tolerated::All).count() as u64
             }
             Rule::FewestMessages => facts().and_then(|it| it.cost).map_or(u64::MAX, |cost| cost.messages),

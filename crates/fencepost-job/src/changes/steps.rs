@@ -3,9 +3,9 @@
 use super::cures::program_keys;
 use super::{SuggestedChange, changed_lock, options, switches, time_options};
 use crate::rows::JobRow;
-use crate::scenarios::times::{whole_seconds, work_under};
+use crate::scenarios::times::{whole_seconds, work_under, write_timeout};
 use crate::settings::span_of;
-use fencepost_model::{SettingValue, Span, WorkloadPlan};
+use fencepost_model::{SettingValue, Span};
 use fencepost_scenario::{Adjustment, Job, Variant, Vocabulary};
 use fencepost_sweep::store::SettingChange;
 use std::collections::BTreeMap;
@@ -39,7 +39,7 @@ impl<'a> Steps<'a> {
 
     /// The changes that may widen a margin of this size. If no size is safe, a switch is more likely to help than a time.
     pub fn for_margin(&self, size: Span) -> Vec<JobRow> {
-        let write_timeout = Some(write_timeout(&self.row).saturating_mul(WRITE_TIMEOUT_FACTOR));
+        let write_timeout = Some(write_timeout(&self.row.job).saturating_mul(WRITE_TIMEOUT_FACTOR));
         let patient = JobRow { job: Job { write_timeout, ..self.row.job }, ..self.row.clone() };
         let longer_lease = self.row.lock.lease().and_then(|lease| self.with_lease(lease + lease));
         let others = self.with_times(size, |time| vec![time + time, Span(time.0 / 2)]);
@@ -101,6 +101,11 @@ impl<'a> Steps<'a> {
         self.with_lock(renewed(3).or_else(|| renewed(2))?)
     }
 
+    /// The row without any change.
+    pub fn unchanged(&self) -> JobRow {
+        self.row.clone()
+    }
+
     fn with_lease(&self, lease: Span) -> Option<JobRow> {
         self.with_lock(self.row.lock.adjusted(Adjustment::Lease(lease), self.vocabulary)?)
     }
@@ -111,7 +116,7 @@ impl<'a> Steps<'a> {
             let options =
                 row.lock.options().into_iter().map(|(spec, value)| (spec.name.to_owned(), value.to_string()));
             let mut all = BTreeMap::from_iter(options);
-            all.insert("--write-timeout".to_owned(), write_timeout(row).to_string());
+            all.insert("--write-timeout".to_owned(), write_timeout(&row.job).to_string());
             all.extend(program_keys(&row.lock).map(|(key, word)| (key.to_owned(), word.to_owned())));
             all
         };
@@ -173,8 +178,4 @@ fn rounded_down(time: Span) -> Span {
         millis @ ..1_000 => Span::from_millis(millis),
         millis => Span::from_secs(millis / 1_000),
     }
-}
-
-fn write_timeout(row: &JobRow) -> Span {
-    row.job.write_timeout.unwrap_or(WorkloadPlan::default().resource_timeout)
 }

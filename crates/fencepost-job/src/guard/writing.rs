@@ -6,7 +6,7 @@ use crate::kind::JobKind;
 use crate::margins::limits::{GuardedHarm, LockLimits};
 use crate::rows::JobRow;
 use crate::scenarios::times::work_under;
-use fencepost_explore::grid::Outage;
+use fencepost_explore::grid::{FaultFamily, Outage};
 use fencepost_jobfile::{LoadedJob, toml_keys};
 use fencepost_model::{Gate, Span};
 use fencepost_scenario::{Accept, Figure, Job, Variant, Vocabulary};
@@ -19,6 +19,10 @@ const FORMAT_OF_KINDS: i64 = 4;
 
 /// The oldest format that has floors beside a partition.
 const FORMAT_OF_PAIRS: i64 = 6;
+/// The oldest format that has the floor `eviction`.
+const FORMAT_OF_EVICTION: i64 = 7;
+/// The oldest format that takes `renew = "0s"` under `[job]`.
+const FORMAT_OF_NO_RENEWAL: i64 = 7;
 
 const HEAD: &str = "\
 # `fencepost compare lock.toml` fails if a margin falls below its floor. A floor of \"0s\" accepts that harm.
@@ -47,7 +51,11 @@ pub fn new_file(named: &[Variant], rows: &[JobRow], vocabulary: &Vocabulary) -> 
     numbers.extend(job.servers.map(|count| format!("servers = {count}\n")));
     let table =
         |lock: &&Variant| format!("\n[variant.{}]\n{}", Key::new(&lock.name), lines(lock, vocabulary));
-    let format = if job.workload.is_some() { FORMAT_OF_KINDS } else { FORMAT_OF_FLOORS };
+    let format = match job {
+        Job { renew: Some(Span::ZERO), .. } => FORMAT_OF_NO_RENEWAL,
+        Job { workload: Some(_), .. } => FORMAT_OF_KINDS,
+        _ => FORMAT_OF_FLOORS,
+    };
     match locks[..] {
         [only] if rows[0].kind() != JobKind::Row => {
             format!("{HEAD}format = {format}\n{}\n{numbers}", only.keys(vocabulary).join("\n"))
@@ -114,6 +122,9 @@ pub fn with_floors(text: &str, job: &LoadedJob, limits: &[LockLimits], accept: A
                 toml_keys::set(&mut document, &path, Some(floor.to_string().into()))?;
                 if column.faults.is_pair() {
                     toml_keys::raise_format(&mut document, FORMAT_OF_PAIRS)?;
+                }
+                if column.faults == FaultFamily::Eviction {
+                    toml_keys::raise_format(&mut document, FORMAT_OF_EVICTION)?;
                 }
             }
         }

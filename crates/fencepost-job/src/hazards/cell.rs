@@ -155,6 +155,8 @@ fn is_sized(row: &JobRow, hazard: Hazard, tolerated: &Tolerated) -> bool {
 fn tried(row: &JobRow, scenario: JobScenario, cell: &Cell) -> Option<u64> {
     match scenario {
         _ if row.lock.gate != Gate::None => None,
+        // A longer pause leaves no less of the time-out.
+        JobScenario::PausedWrite => None,
         JobScenario::ClocksDrift => row.lock.lease().map(|_| LARGEST_DRIFT),
         JobScenario::Lag if has_replicas(&row.lock) => Some(LARGEST_LAG.0),
         _ => cell.job.map(|job| job.largest_fault.0),

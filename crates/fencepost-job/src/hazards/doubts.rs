@@ -59,7 +59,6 @@ fn lacks_deployment(stated: &JobLock) -> bool {
 pub(crate) fn unused_values(stated: &JobLock) -> Vec<UnusedValue> {
     let mut all = stated.variant.unused.clone();
     for (table, key, why) in [
-        ("settings.", "eviction", eviction(stated)),
         ("settings.", "short-ttl", short_lease(stated)),
         ("environment.", "failover.lag", replication_lag(stated)),
         (
@@ -77,14 +76,6 @@ pub(crate) fn unused_values(stated: &JobLock) -> Vec<UnusedValue> {
     all.retain(|unused| unused.matters);
     all.sort_by_key(|unused| unused.line);
     all
-}
-
-fn eviction(JobLock { variant, .. }: &JobLock) -> Option<String> {
-    let is_evicted =
-        is_set_to(variant, "eviction", "volatile-random") && !is_set_to(variant, "expiry", false);
-    let why =
-        "the table has no shortage of memory, in which the key of a holder can be evicted; use `noeviction`";
-    (is_evicted && variant.gate == Gate::None).then(|| why.to_owned())
 }
 
 fn short_lease(stated: &JobLock) -> Option<String> {

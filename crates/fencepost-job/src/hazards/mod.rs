@@ -31,7 +31,7 @@ pub const fn column_of(hazard: Hazard) -> Option<FaultFamily> {
 pub(crate) fn measured_scenarios(hazard: Hazard, lock: &Variant) -> &'static [JobScenario] {
     use JobScenario::*;
     match hazard {
-        Hazard::Pause => &[HolderPauses],
+        Hazard::Pause => &[HolderPauses, PausedWrite],
         Hazard::Unreachable => &[ServersLost, ServersRefuse],
         Hazard::KeepsLock => &[KeptWhileLost, KeptWhileRefused],
         // A server whose process has died refuses connections, and one without power is silent.
@@ -48,7 +48,7 @@ pub(crate) fn measured_scenarios(hazard: Hazard, lock: &Variant) -> &'static [Jo
 pub(crate) fn guarded_scenarios(hazard: Hazard, row: &JobRow) -> Vec<JobScenario> {
     let mut all = measured_scenarios(hazard, &row.lock).to_vec();
     match hazard {
-        Hazard::Pause => all.push(JobScenario::LeaderPauses),
+        Hazard::Pause => all = vec![JobScenario::HolderPauses, JobScenario::LeaderPauses],
         Hazard::Unreachable => all.push(JobScenario::Split),
         // The loss of every renewal has the same effect as a cut from the servers.
         Hazard::LostReply if row.renews_during_work() => all.push(JobScenario::ServersLost),

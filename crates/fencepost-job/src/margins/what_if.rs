@@ -93,6 +93,10 @@ pub struct WhatIf<'a> {
 impl WhatIf<'_> {
     /// Searches one cell of the table, and nothing else.
     pub fn tolerated(&self, row: &JobRow, scenario: JobScenario, harm: Harm) -> Tolerated {
+        // The simulator injects no eviction into a server that may evict nothing.
+        if scenario == JobScenario::Eviction && !scenario.can_affect(row) {
+            return Tolerated::All;
+        }
         let found = self.search(row, scenario, |mut search| match search.limit(harm, []) {
             Some(limit) => limit.margin.map_or_else(Tolerated::unmeasured, Tolerated::Margin),
             None if search.findings.has_fatal_run() => Tolerated::unmeasured(),

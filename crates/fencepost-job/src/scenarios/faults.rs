@@ -31,6 +31,8 @@ fencepost_model::named! {
         HolderCutOff = "job-partition",
         /// The holder pauses (GC)
         HolderPauses = "job-pause",
+        /// The holder pauses while the timer of its write runs
+        PausedWrite = "job-pause-write",
         /// A client loses the servers
         ServersLost = "job-renewal",
         /// Clients' clocks are skewed
@@ -45,6 +47,8 @@ fencepost_model::named! {
         ClockJumps = "job-skew-server",
         /// The holder's clock runs slow, and all others fast
         ClocksDrift = "job-drift",
+        /// A server evicts a key
+        Eviction = "job-evict",
         /// Split brain
         Split = "job-split",
         /// A holder loses the servers, and pauses
@@ -100,7 +104,7 @@ impl JobScenario {
     /// Whether this scenario says anything about such a job.
     pub(crate) fn matters_to(self, kind: JobKind) -> bool {
         match self {
-            JobScenario::HolderCutOff => kind.has_data(),
+            JobScenario::HolderCutOff | JobScenario::PausedWrite => kind.has_data(),
             // Between ticks, a drift adds up to a skew.
             JobScenario::ClocksDrift | JobScenario::CutAndDrift => kind != JobKind::Tick,
             _ => true,
@@ -117,6 +121,13 @@ impl JobScenario {
     pub(crate) fn can_affect(self, row: &JobRow) -> bool {
         match self {
             _ if self.is_pair() => row.depends_on_servers() && !row.lock.kind.is_real(),
+            JobScenario::PausedWrite => {
+                let times = Times::of(&row.job, &row.lock);
+                times.write_timeout < times.largest_fault && !row.lock.kind.is_real()
+            }
+            JobScenario::Eviction => {
+                row.lock.settings.get("eviction").is_some_and(|it| *it != "noeviction".into())
+            }
             _ => !self.refuses() || row.depends_on_servers(),
         }
     }
@@ -161,7 +172,11 @@ impl JobScenario {
     }
 
     fn schedule(self, row: &JobRow, times: Times) -> Schedule {
-        let times = if self.is_pair() { times.until_takeover(&row.lock) } else { times };
+        let times = match self {
+            JobScenario::PausedWrite => times.around_write(),
+            _ if self.is_pair() => times.until_takeover(&row.lock),
+            _ => times,
+        };
         if self.keeps_lock() {
             let mut schedule = self.continuous(times);
             schedule.workload.insert("use", UseCase::Uninterrupted.word().into());
@@ -179,7 +194,7 @@ impl JobScenario {
         let mut schedule = self.continuous(times);
         schedule.workload.extend(ticks.keys());
         // A tick also runs twice if a client that does not hold the lock is late.
-        if matches!(self, JobScenario::HolderPauses | JobScenario::HolderCutOff) {
+        if matches!(self, JobScenario::HolderPauses | JobScenario::PausedWrite | JobScenario::HolderCutOff) {
             schedule.faults.iter_mut().for_each(|fault| fault.keys["who"] = "c1".into());
         }
         // A client skips its tick rather than wait for a slow grant, so its acquire may never succeed.
@@ -208,6 +223,9 @@ impl JobScenario {
         };
         if self.skips_idle(times) {
             workload.extend(keys! { "patience": time(percent(lease.max(work), 50)), "skip-idle": true });
+        }
+        if self == JobScenario::PausedWrite {
+            workload.insert("early-timer", true.into());
         }
         Schedule { length, workload, faults: self.faults(times, pace) }
     }
@@ -240,7 +258,8 @@ impl JobScenario {
             }
             HolderDies => early("power-cut", keys! { "who": "holder" }),
             HolderCutOff => early("partition", keys! { "who": "holder", "hold": size }),
-            HolderPauses => early("pause", keys! { "who": "holder", "hold": size }),
+            Eviction => early("evict", keys! { "who": "server" }),
+            HolderPauses | PausedWrite => early("pause", keys! { "who": "holder", "hold": size }),
             ServersRefuse | KeptWhileRefused => {
                 early("kill", keys! { "who": "servers", "restart-after": size })
             }

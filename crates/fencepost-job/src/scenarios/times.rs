@@ -3,7 +3,7 @@
 use crate::kind::JobKind;
 use crate::rows::{JobRow, USUAL_LEASE};
 use crate::settings::span_of;
-use fencepost_model::Span;
+use fencepost_model::{Span, WorkloadPlan};
 use fencepost_scenario::{Job, Variant};
 
 /// The longest time that a message travels, unless the job says otherwise.
@@ -16,6 +16,8 @@ pub(super) const LONG_LEASE: Span = Span::from_secs(60);
 const LEAST_SHORTENED_WORK: Span = Span::from_secs(120);
 /// Runs without a fault are few, so their work can be this many times longer.
 const CALM_FACTOR: u64 = 5;
+/// The work in runs that are only about the write at its end.
+const WORK_BEFORE_WRITE: Span = Span::from_millis(200);
 
 /// The times of one lock's scenarios. They follow from that lock and the job, and never from another lock.
 #[derive(Clone, Copy, PartialEq)]
@@ -28,6 +30,7 @@ pub(crate) struct Times {
     /// The same for the runs without a fault, which outlast every timer of the lock.
     pub calm_work: Span,
     pub largest_fault: Span,
+    pub write_timeout: Span,
     /// The time until a lock is first granted.
     pub start: Span,
     /// The further time that servers may need for their first election, if their ticks follow the session.
@@ -53,6 +56,7 @@ impl Times {
             struck_work,
             calm_work: work.min(struck_work.saturating_mul(CALM_FACTOR) + longest_timer(lock)),
             largest_fault,
+            write_timeout: write_timeout(job),
             start: Span::from_secs(1) + extra_latency.saturating_mul(20),
             election: lock.renewal().filter(|_| lock.server_count() > 1).unwrap_or_default().min(LONG_LEASE),
             election_timeout: span_of(lock, "election-timeout").unwrap_or_default().saturating_mul(2),
@@ -64,6 +68,15 @@ impl Times {
         let renewals = lock.configured_renewal().unwrap_or_default().saturating_mul(2);
         let most = takeover(lock).map_or(self.struck_work, |time| whole_seconds(time + renewals));
         Times { struck_work: self.struck_work.min(most), ..self }
+    }
+
+    /// The same times with short work, and with faults that are just long enough to use up the time-out of a write.
+    pub fn around_write(self) -> Times {
+        Times {
+            struck_work: self.struck_work.min(WORK_BEFORE_WRITE),
+            largest_fault: self.largest_fault.min(self.write_timeout + Span::from_secs(1)),
+            ..self
+        }
     }
 }
 
@@ -96,6 +109,10 @@ fn longest_telling_work(lock: &Variant, work: Span, largest_fault: Span) -> Opti
 
 fn longest_timer(lock: &Variant) -> Span {
     lock.settings.iter().filter_map(|(name, _)| span_of(lock, name)).max().unwrap_or_default()
+}
+
+pub(crate) fn write_timeout(job: &Job) -> Span {
+    job.write_timeout.unwrap_or(WorkloadPlan::default().resource_timeout)
 }
 
 /// The longest work under this lock.

@@ -183,13 +183,6 @@ impl Target {
         }
     }
 
-    pub fn has_only_clients(&self, plan: &crate::Plan) -> bool {
-        self.members().iter().all(|member| match member {
-            Target::Named(name) => plan.clients.iter().any(|it| it.name == *name || it.owners.contains(name)),
-            other => matches!(other, Target::Holder | Target::Clients),
-        })
-    }
-
     fn names_mut(&mut self) -> Vec<&mut String> {
         match self {
             Target::Named(name) => vec![name],

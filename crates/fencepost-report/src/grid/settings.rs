@@ -20,9 +20,8 @@ pub(crate) fn sentence(table: &GridTable) -> String {
 /// The parts of that sentence, each after its topic.
 pub(crate) fn facts(table: &GridTable) -> Vec<(&'static str, String)> {
     let has_faults = table.columns.iter().any(|column| !column.faults.is_empty());
-    // A pair leaves out the work after its holder has lost the lock.
     let cells =
-        table.cells().filter(|(_, column, _)| column.faults.is_empty() != has_faults && !column.is_pair());
+        table.cells().filter(|(_, column, _)| column.faults.is_empty() != has_faults && !column.is_aside());
     let places = Vec::from_iter(
         cells.filter_map(|(lock, column, cell)| Some((lock, &*column.scenario.id, cell.job?))),
     );

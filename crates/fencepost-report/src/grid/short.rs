@@ -179,8 +179,7 @@ fn is_news(family: FaultFamily, cells: &[ShortCell<'_>]) -> bool {
     match family {
         // Its faults are those of `Partition` and `Refused`, and its own harm is told beside its floor.
         FaultFamily::KeptLock => false,
-        // A sentence below the table has the pairs that matter.
-        _ if family.is_pair() => false,
+        _ if family.is_aside() => false,
         FaultFamily::None | FaultFamily::Drift | FaultFamily::Refused | FaultFamily::LostReply => {
             cells.iter().any(is_not_safe)
         }

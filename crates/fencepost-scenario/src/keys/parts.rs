@@ -201,6 +201,12 @@ pub const WORKLOAD: TableSpec = TableSpec {
             "how long an acquire may wait; `0s` is a try-lock, which makes one attempt",
         ),
         key("resource-timeout", POSITIVE_TIME, "1s", "how long an owner waits for the resource"),
+        key(
+            "early-timer",
+            Flag,
+            "false",
+            "whether `resource-timeout` starts before an operation is sent, so that a pause can use it up",
+        ),
         key("obeys-deadline", Flag, "true", "whether an owner checks its deadline before it writes"),
         key("extend-every", POSITIVE_TIME, "never", "how often to extend the lease, if the lock can"),
         key("ask-status", Rate, "0%", "how often an owner asks for the status of the lock"),

@@ -117,6 +117,7 @@ fn of_work(scenario: &Scenario, variant: &Variant, file: Document<'_>) -> Vec<Un
             "the lock tells its owner no deadline",
         ),
         (touches_no_data, of_workload("resource-timeout"), no_data),
+        (touches_no_data, of_workload("early-timer"), no_data),
         (touches_no_data, of_variant("gate"), no_data),
         (touches_no_data, of_variant("provider"), no_data),
         (

@@ -148,9 +148,13 @@ impl<A> Request<A> {
         Request { env: env.clone(), progress: Progress::Unsent(unsent), answer: PhantomData }
     }
 
-    /// Keeps the time that is left until the deadline now, however late the request is sent.
+    /// Keeps the time that is left until the deadline now, however late the request is sent. Does nothing if the
+    /// workload starts its timers early.
     fn timed_from_sending(mut self) -> Request<A> {
-        if let Progress::Unsent(unsent) = &mut self.progress {
+        let has_early_timer = self.env.shared.state.borrow().plan.workload.has_early_timer;
+        if let Progress::Unsent(unsent) = &mut self.progress
+            && !has_early_timer
+        {
             unsent.timeout = Some(unsent.deadline.since(self.env.mono()));
         }
         self

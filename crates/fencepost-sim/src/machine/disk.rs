@@ -29,6 +29,9 @@ pub struct Disk {
     pub(crate) last_error: Option<(u16, Instant)>,
     /// The `corrupt` and `wipe` faults that the program's files have yet to suffer.
     pub(crate) damage: Vec<FaultKind>,
+    /// Whether the server keeps its files in a model of its own, which may have unsynced data at any time.
+    #[doc(hidden)]
+    pub has_other_files: bool,
 }
 
 #[derive(Clone, Debug, Default, Hash)]
@@ -163,8 +166,23 @@ impl Disk {
         Some(ticket)
     }
 
-    /// Completes the pending syncs of a dead process without notifying it.
-    pub(crate) fn forget_tickets(&mut self) {
+    /// Whether a power cut could lose anything.
+    pub(crate) fn has_unsynced_data(&self) -> bool {
+        self.files.iter().any(|file| file.previous.is_some() || file.durable < file.content.len())
+    }
+
+    pub(crate) fn is_syncing(&self) -> bool {
+        !self.syncing.is_empty()
+    }
+
+    /// Ends the pending syncs without making anything durable.
+    pub(crate) fn drop_syncs(&mut self) {
+        self.syncing.clear();
+        self.stuck.clear();
+    }
+
+    /// Completes the pending syncs without notifying anybody.
+    pub(crate) fn complete_syncs(&mut self) {
         std::mem::take(&mut self.syncing).into_iter().for_each(|sync| self.make_durable(sync.extents));
     }
 
@@ -175,8 +193,7 @@ impl Disk {
     /// Loses power. A random part of what was appended but not synced survives, and may end inside
     /// a record. A file that was replaced has either its old or its new content.
     pub(crate) fn lose_power(&mut self, mut draw: impl FnMut() -> u64) {
-        self.syncing.clear();
-        self.stuck.clear();
+        self.drop_syncs();
         self.files.iter_mut().for_each(|file| file.lose_power(&mut draw));
     }
 
@@ -217,10 +234,14 @@ mod tests {
     }
 
     #[test]
-    fn what_was_not_synced_survives_the_process() {
+    fn unsynced_data_survives_the_process_but_not_a_later_power_cut() {
         let mut disk = written();
-        disk.forget_tickets();
-        assert_eq!(disk.read("log"), b"onetwo");
+        let number = disk.begin_sync(8);
+        disk.drop_syncs();
+        assert_eq!((disk.read("log"), disk.has_unsynced_data()), (&b"onetwo"[..], true));
+        assert_eq!(disk.end_sync(number), None);
+        disk.lose_power(|| 0);
+        assert_eq!((disk.read("log"), disk.has_unsynced_data()), (&b"one"[..], false));
     }
 
     #[test]

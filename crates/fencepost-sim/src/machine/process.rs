@@ -12,6 +12,8 @@ pub(crate) struct Process {
     /// state is unknown.
     pub has_panicked: bool,
     pub starts_at_wake: bool,
+    /// Whether its server syncs its disk before it starts again.
+    pub syncs_at_start: bool,
     /// The number of active pauses and suspensions. The process only runs when this is 0.
     pub stopped: u32,
     /// The input that arrived while the process was paused or suspended.
@@ -78,6 +80,7 @@ impl Process {
             alive: false,
             has_panicked: false,
             starts_at_wake: false,
+            syncs_at_start: false,
             stopped: 0,
             waiting: WaitingInput::default(),
             timers: TimerQueue::default(),
@@ -95,6 +98,7 @@ impl Process {
             alive,
             has_panicked,
             starts_at_wake,
+            syncs_at_start,
             stopped,
             waiting,
             timers,
@@ -104,8 +108,17 @@ impl Process {
         } = self;
         waiting.clear();
         timers.reset();
-        (*incarnation, *alive, *has_panicked, *starts_at_wake, *stopped, *draws, *wakeups, *polls) =
-            Default::default();
+        (
+            *incarnation,
+            *alive,
+            *has_panicked,
+            *starts_at_wake,
+            *syncs_at_start,
+            *stopped,
+            *draws,
+            *wakeups,
+            *polls,
+        ) = Default::default();
     }
 
     #[inline]

@@ -163,7 +163,10 @@ impl<'a> World<'a> {
         match role {
             ProcessRole::Server | ProcessRole::Resource => {
                 let state = &mut self.shared.state.borrow_mut();
-                self.servers.serve(state, process, |server, world| server.start(world, boot));
+                self.servers.serve(state, process, |server, world| {
+                    world.state.machines[process].syncs_at_start = server.syncs_at_start();
+                    server.start(world, boot);
+                });
             }
             ProcessRole::Client | ProcessRole::Probe => {
                 let env = SimEnv { shared: self.shared.clone(), process, incarnation };

@@ -35,6 +35,12 @@ pub enum StartKind {
 pub trait Server {
     fn start(&mut self, world: &mut ServerContext<'_>, boot: StartKind);
 
+    /// Whether the server syncs its files before it starts again. Otherwise it can read data that a killed process has
+    /// left unsynced, and that a later power cut may lose.
+    fn syncs_at_start(&self) -> bool {
+        false
+    }
+
     /// Called when a request arrives. The server answers it through `from`, now or later.
     fn message(&mut self, world: &mut ServerContext<'_>, from: ReplyTo, body: Box<dyn Any>);
 
@@ -91,8 +97,8 @@ pub trait Server {
     }
 
     /// Called when the process has died. The server forgets everything that was only in memory, and
-    /// reports the loss with [`ServerContext::report_row`]. The disk is already as the next start will
-    /// find it. Nothing can be sent from here.
+    /// reports the loss with [`ServerContext::report_row`]. It is called again if a power cut loses unsynced data
+    /// while the process is down. So the last call sees the disk as the next start will. Nothing can be sent from here.
     fn died(&mut self, world: &mut ServerContext<'_>, death: DeathCause);
 }
 

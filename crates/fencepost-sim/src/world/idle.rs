@@ -68,7 +68,7 @@ impl Idle {
 fn strikes_only_clients(plan: &Plan) -> bool {
     let strikes_clients = |PlannedFault { what, .. }: &PlannedFault| {
         let splits_servers = matches!(what, Fault::Partition { split: Split::Shaped(_), .. });
-        !splits_servers && what.target().is_some_and(|target| target.has_only_clients(plan))
+        !splits_servers && what.target().is_some_and(|target| plan.are_clients(target))
     };
     !plan.faults.is_empty() && plan.faults.iter().all(strikes_clients)
 }

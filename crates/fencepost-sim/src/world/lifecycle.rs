@@ -14,12 +14,18 @@ impl WorldState {
             self.die(process, DeathCause::Killed);
             self.close_connections_of(process);
             self.close_links_of(process);
+        } else {
+            // A dead server may be syncing in order to start.
+            self.abandon_syncs(machine_of(process));
         }
     }
 
     /// Cuts the power of a machine. Its peers are not told, and nothing that is sent to it arrives.
     pub fn cut_power(&mut self, machine: MachineId) {
         let process = process_on(machine);
+        let state = &self.machines[machine];
+        let is_unsynced = state.powered && state.disk.has_other_files || state.disk.has_unsynced_data();
+        let may_lose_data = self.plan.rules.kill_drops_syncs && is_unsynced;
         self.machines[machine].powered = false;
         self.machines[machine].lost_power = Some(self.now);
         self.network.disturbances.partitions.push(Partition::without_power(machine));
@@ -34,6 +40,8 @@ impl WorldState {
             self.die(process, DeathCause::PowerLost);
             self.network.forget_connections_of(process);
             self.network.forget_links_of(process);
+        } else if may_lose_data {
+            self.notifications.push_back(Notification::Died(process, DeathCause::PowerLost));
         }
     }
 
@@ -58,7 +66,7 @@ impl WorldState {
             owner.failed_at = None;
         }
         if death == DeathCause::Killed {
-            self.machines[machine].disk.forget_tickets();
+            self.abandon_syncs(machine);
         }
         self.notifications.push_back(Notification::Died(process, death));
     }
@@ -86,7 +94,10 @@ impl WorldState {
         if self.faults.suspensions(&self.plan, machine_of(process)) > 0 {
             state.starts_at_wake = true;
         } else if !state.alive && !state.has_panicked {
-            state.incarnation += 1;
+            if self.must_sync_before_start(process) {
+                return self.sync_before_start(machine_of(process));
+            }
+            self.machines[process].incarnation += 1;
             self.restore_power(machine_of(process));
             self.start(process);
         }

@@ -11,9 +11,31 @@ impl WorldState {
         let number = self.machines[machine].disk.begin_sync(ticket);
         if !self.machines[process].alive {
             // A fault at this point has ended the process, and its next life must not hear of this sync.
-            self.machines[machine].disk.forget_tickets();
+            self.abandon_syncs(machine);
         }
         self.schedule_sync(machine, number);
+    }
+
+    /// Ends the pending syncs of a killed process.
+    pub(super) fn abandon_syncs(&mut self, machine: MachineId) {
+        let disk = &mut self.machines[machine].disk;
+        if self.plan.rules.kill_drops_syncs { disk.drop_syncs() } else { disk.complete_syncs() }
+    }
+
+    /// Whether a dead server has data that it has to sync before it starts again.
+    pub(super) fn must_sync_before_start(&self, process: ProcessId) -> bool {
+        self.plan.rules.kill_drops_syncs
+            && self.machines[process].syncs_at_start
+            && self.machines[machine_of(process)].disk.has_unsynced_data()
+    }
+
+    /// Begins that sync, unless it is under way. The server starts when it ends.
+    pub(super) fn sync_before_start(&mut self, machine: MachineId) {
+        let disk = &mut self.machines[machine].disk;
+        if !disk.is_syncing() {
+            let number = disk.begin_sync(0);
+            self.schedule_sync(machine, number);
+        }
     }
 
     /// Schedules the end of a sync, later on a slow disk. On a stuck disk, the sync waits until the
@@ -34,8 +56,12 @@ impl WorldState {
     }
 
     pub fn synced(&mut self, machine: MachineId, number: u32) {
-        if let Some(ticket) = self.machines[machine].disk.end_sync(number) {
-            self.notifications.push_back(Notification::Synced(process_on(machine), ticket));
+        let Some(ticket) = self.machines[machine].disk.end_sync(number) else { return };
+        let process = process_on(machine);
+        if self.machines[process].alive {
+            self.notifications.push_back(Notification::Synced(process, ticket));
+        } else {
+            self.restart(process);
         }
     }
 

@@ -183,7 +183,9 @@ fn aims_at_protocol(subject: &Subject, rehearsal: &Rehearsal, world: u64) -> boo
         (false, true) => 8,
         (false, false) => return false,
     };
-    world / WORLDS_PER_BATCH % one_in == 1 || protocol::has_maintenance(subject, world)
+    world / WORLDS_PER_BATCH % one_in == 1
+        || protocol::has_maintenance(subject, world)
+        || protocol::has_unsynced_grants(rehearsal, world)
 }
 
 fn conditions_in(frame: &Frame<'_>, vocabulary: &Vocabulary) -> Conditions {

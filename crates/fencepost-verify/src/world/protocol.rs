@@ -1,6 +1,7 @@
 //! The worlds that aim at a protocol. Most of their faults hit servers at their own steps, and last about one election.
 
 mod maintenance;
+mod unsynced;
 
 use super::dice::{Dice, percent, range};
 use super::faults::DIRECTIONS;
@@ -36,6 +37,11 @@ pub(super) fn has_maintenance(subject: &Subject, world: u64) -> bool {
     subject.changes_members && world / WORLDS_PER_BATCH % 16 == 5
 }
 
+/// Whether this world aims at data that a kill has left unsynced.
+pub(super) fn has_unsynced_grants(rehearsal: &Rehearsal, world: u64) -> bool {
+    world / WORLDS_PER_BATCH % 32 == 14 && rehearsal.has(&at_point(PointKind::Sync, None))
+}
+
 pub(super) fn draw(
     subject: &Subject,
     rehearsal: &Rehearsal,
@@ -53,6 +59,9 @@ pub(super) fn draw(
     let length = if holds_long { tenure } else { churn };
     let stage = Stage { subject, rehearsal, dice, lease, election, latency, length };
     let (dice, plain) = (&stage.dice, workload::plain(subject, vocabulary));
+    if has_unsynced_grants(rehearsal, number) {
+        return stage.unsynced_grants(plain);
+    }
     let (workload, mut faults) = if holds_long { stage.long_hold(plain) } else { stage.churn(plain) };
     if has_maintenance(subject, number) {
         faults.truncate(dice.pick(&[0, 1, 3, faults.len()]));

@@ -17,8 +17,8 @@ pub(crate) struct JobArgs {
     /// Longest work under the lock
     #[arg(long, value_name = "TIME", value_parser = time_of_job)]
     work: Option<Span>,
-    /// Time between two renewals in the background
-    #[arg(long, value_name = "TIME", value_parser = time_of_job)]
+    /// Time between two renewals in the background; `0s` for none
+    #[arg(long, value_name = "TIME", value_parser = renewal)]
     renew: Option<Span>,
     /// Number of servers that keep the lock, including replicas
     #[arg(long, value_name = "N")]
@@ -33,6 +33,10 @@ impl JobArgs {
         let JobArgs { lease, work, renew, servers, latency } = self;
         Job { lease, work, renew, servers: servers.map(NonZero::get), latency, ..Job::default() }
     }
+}
+
+fn renewal(text: &str) -> Result<Span, String> {
+    if text.parse() == Ok(Span::ZERO) { Ok(Span::ZERO) } else { time_of_job(text) }
 }
 
 pub(crate) fn time_of_job(text: &str) -> Result<Span, String> {

@@ -30,6 +30,7 @@ const SAFE_SIZES: [u64; 4] = [1_000, 4_000, 8_000, 20_000];
 const TIMER_STEP: Span = Span::from_secs(1);
 /// Later renewals only repeat the first ones.
 const LAST_RENEWAL: Span = Span::from_secs(6);
+const RUN: &str = "run world.toml --no-store --format json";
 const CALLS: [&str; 3] = ["acquire", "extend", "release"];
 
 #[derive(Clone, Copy, Debug)]
@@ -98,9 +99,13 @@ impl Pair {
         )
     }
 
-    fn preset(&self, fault: &str, size: Span) -> Scenario {
+    fn preset_keys(&self) -> String {
         let Pair { name, options, settings, .. } = self;
-        let lock = format!("lock = {{ preset = '{name}', {options} }}\nsettings = {{ {settings} }}");
+        format!("lock = {{ preset = '{name}', {options} }}\nsettings = {{ {settings} }}")
+    }
+
+    fn preset(&self, fault: &str, size: Span) -> Scenario {
+        let lock = self.preset_keys();
         parse("world", "world.toml", &self.world(&lock, fault, size), &CATALOGUE.vocabulary()).unwrap()
     }
 
@@ -177,9 +182,7 @@ impl Pair {
     }
 
     fn library_has_two_holders(&self, fault: &str, size: Span) -> bool {
-        let lines = self.run_library("run world.toml --no-store --format json", fault, size);
-        let mut events = lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
-        let row = events.find(|it| it["event"] == "row").unwrap();
+        let row = row_in(&self.run_library(RUN, fault, size));
         let properties = row["tally"]["properties"].as_array().unwrap();
         let counts = properties.iter().find(|it| it["property"] == EXCLUSIVE_BELIEF).unwrap();
         assert_eq!(counts["unclear"], 0, "{fault}\n{row}");
@@ -216,9 +219,36 @@ impl Pair {
         all
     }
 
+    /// The longest outage of the preset and of the library, if the first `count` releases of `c1` are lost.
+    fn outages_after_lost_releases(&self, count: u32) -> [Span; 2] {
+        let lost = |nth| {
+            format!("[[fault]]\nmessage = {{ kind = 'release', client = 'c1', nth = {nth}, lose = true }}\n")
+        };
+        let faults = String::from_iter((1..=count).map(lost));
+        self.project.write("world.toml", self.world(&self.preset_keys(), &faults, LEASE));
+        [self.project.run(RUN).stdout, self.run_library(RUN, &faults, LEASE)]
+            .map(|lines| row_in(&lines)["tally"]["longest_outage"].as_str().unwrap().parse().unwrap())
+    }
+
+    /// `tries` is the number of releases after which the library gives up.
+    fn assert_same_outages(&self, tries: u32, tolerance: Span) {
+        for count in [1, tries] {
+            let [preset, library] = self.outages_after_lost_releases(count);
+            println!("{}: {count} lost, outage of the preset {preset}, of the library {library}", self.name);
+            assert!(preset.0.abs_diff(library.0) <= tolerance.0);
+            assert_eq!(library > Span(LEASE.0 / 2), count == tries);
+        }
+    }
+
     fn assert_agrees(&self) {
         assert_eq!(self.disagreements(&[Strike::Cut, Strike::Pause, Strike::Restart]), [""; 0]);
     }
+}
+
+/// The event `row` in the JSON output of `run`.
+fn row_in(lines: &str) -> Value {
+    let mut events = lines.lines().map(|line| serde_json::from_str::<Value>(line).unwrap());
+    events.find(|it| it["event"] == "row").unwrap()
 }
 
 /// The time at the beginning of a line of the log.
@@ -312,4 +342,17 @@ fn the_preset_of_redisson_needs_its_late_timer_to_lose_the_lease_as_early_as_the
         assert!(is_harmed(&redisson(), call), "{call}");
         assert!(!is_harmed(&punctual, call), "{call}");
     }
+}
+
+#[test]
+#[ignore = "needs tracing, examples, redis-server"]
+fn redis_py_has_the_outage_of_its_preset_after_a_lost_release() {
+    Pair::new("redis-py", "timeout = '10s'", SHORT_WORK).assert_same_outages(1, Span::from_millis(300));
+}
+
+/// The library's pauses between its retries are random, from 1 s to 2 s.
+#[test]
+#[ignore = "needs tracing, examples, redis-server"]
+fn redisson_has_the_outage_of_its_preset_after_lost_releases() {
+    Pair { work: SHORT_WORK, ..redisson() }.assert_same_outages(5, TIMER_STEP);
 }

@@ -128,6 +128,10 @@ impl FailoverManager {
 }
 
 impl Server for FailoverManager {
+    fn syncs_at_start(&self) -> bool {
+        true
+    }
+
     fn start(&mut self, world: &mut ServerContext<'_>, _boot: StartKind) {
         let file = world.disk().read(FILE);
         let word =

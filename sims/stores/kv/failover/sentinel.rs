@@ -367,6 +367,10 @@ fn random_delay(world: &mut ServerContext<'_>, most: Span) -> Span {
 }
 
 impl Server for Sentinel {
+    fn syncs_at_start(&self) -> bool {
+        true
+    }
+
     fn start(&mut self, world: &mut ServerContext<'_>, _boot: StartKind) {
         if let Some(election) = ElectionState::of_bytes(world.disk().read(FILE)) {
             self.election = election;

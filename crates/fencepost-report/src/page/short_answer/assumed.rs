@@ -1,7 +1,7 @@
 //! Says what the answer has assumed about the job and its clients.
 
 use crate::formatting::{as_set, decimal, distinct, either, in_words, list};
-use fencepost_explore::grid::{GridLock, GridTable};
+use fencepost_explore::grid::{FaultFamily, GridLock, GridTable};
 use fencepost_job::{JobAnswer, JobKind, JobScenario, LARGEST_DRIFT, RowAnswer};
 use fencepost_model::UseCase;
 use fencepost_model::property_name::NO_LOST_UPDATE;
@@ -104,9 +104,15 @@ pub(super) fn data(job: &JobAnswer) -> Option<String> {
 /// The configuration of Redis that the runs stand for; `None` if no lock is on Redis.
 pub(super) fn redis(table: &GridTable) -> Option<String> {
     let is_on_redis = |lock: &GridLock| lock.head.lock.starts_with("redis") || lock.head.lock == "redlock";
-    let sentence = "Redis evicts no key (`maxmemory-policy noeviction`), and `aof-always` means `appendonly yes` with \
-                    `appendfsync always`.";
-    table.locks.iter().any(is_on_redis).then(|| sentence.to_owned())
+    let is_evicted = |lock: &GridLock| !table.family(lock, FaultFamily::Eviction).is_empty();
+    let (evicted, others): (Vec<_>, Vec<_>) =
+        table.locks.iter().filter(|lock| is_on_redis(lock)).partition(|lock| is_evicted(lock));
+    let eviction = match (evicted.is_empty(), others.is_empty()) {
+        (true, true) => return None,
+        (true, false) => "Redis evicts no key (`maxmemory-policy noeviction`)",
+        (false, _) => "Redis evicts keys only where `eviction` is set",
+    };
+    Some(format!("{eviction}, and `aof-always` means `appendonly yes` with `appendfsync always`."))
 }
 
 /// `None` if every lock works across machines.

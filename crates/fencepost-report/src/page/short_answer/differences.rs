@@ -85,17 +85,19 @@ impl LockTable<'_> {
         all
     }
 
-    /// The smallest cut that delays a write too long; `None` unless each lock has one.
+    /// The smallest cut and pause that make a write late; `None` unless each lock has such a cut.
     fn late_write(&self) -> Option<String> {
-        let of_lock = |lock: &&RowAnswer| match &lock
-            .limits
-            .of_data()
-            .find(|it| it.faults == FaultFamily::LateWrite)?
-            .tolerated
-        {
-            Tolerated::Margin(margin) => Some(margin.clone()),
-            _ => None,
-        };
+        let cut = self.smallest_margin_of_data(FaultFamily::LateWrite)?;
+        Some(either([cut].into_iter().chain(self.smallest_margin_of_data(FaultFamily::PausedWrite))))
+    }
+
+    /// `None` unless each lock has a margin.
+    fn smallest_margin_of_data(&self, faults: FaultFamily) -> Option<String> {
+        let of_lock =
+            |lock: &&RowAnswer| match &lock.limits.of_data().find(|it| it.faults == faults)?.tolerated {
+                Tolerated::Margin(margin) => Some(margin.clone()),
+                _ => None,
+            };
         let all: Vec<StoredMargin> = self.locks.iter().map(of_lock).collect::<Option<_>>()?;
         plain(all.iter().min_by_key(|margin| margin.rank())?)
     }

@@ -159,6 +159,7 @@ impl TableBuilder<'_> {
             false => all.push(("a clock's jump or drift", &[Skew, Drift])),
         }
         all.push(("a pause", &[Pause]));
+        all.extend(is_news(Eviction).then_some(("an evicted key", &[Eviction][..])));
         all.extend(is_news(Other).then_some(("a lagging replica", &[Other][..])));
         all
     }

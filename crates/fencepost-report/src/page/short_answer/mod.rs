@@ -10,6 +10,7 @@ mod differences;
 mod fixes;
 mod headroom;
 mod html;
+mod late_write;
 mod limits;
 mod lock_table;
 mod markdown;
@@ -105,7 +106,7 @@ impl<'a> ShortAnswer<'a> {
             grid.show(&Vec::from_iter(job.rows.iter().map(|row| &row.two_holders[..])));
         }
         let parts = vec![Part::of(LIMITS, grid.causes()), Part::of(OTHER_HARMS, other_harms(&grid))];
-        let (keys, remarks, measured) = (keys(&grid), Vec::new(), Vec::new());
+        let (keys, remarks, measured) = (keys(&grid, job), Vec::new(), Vec::new());
         let question = job.map_or(QUESTION.to_owned(), assumed::question);
         let mut answer = ShortAnswer {
             table,
@@ -343,13 +344,10 @@ fn approximate_key(job: &JobAnswer) -> Option<String> {
 }
 
 /// The words of the short table that need a key.
-fn keys(grid: &ShortGrid<'_>) -> Vec<String> {
+fn keys(grid: &ShortGrid<'_>, job: Option<&JobAnswer>) -> Vec<String> {
     let mut keys = Vec::new();
     if grid.columns.iter().any(|(family, _)| *family == FaultFamily::LateWrite) {
-        keys.push(
-            "Late write: the holder is cut off from the data too, and TCP delivers its write afterwards."
-                .to_owned(),
-        );
+        keys.push(late_write::key(job));
     }
     let is_job = grid.locks.iter().any(|lock| lock.head.job.is_some());
     let left_out = if is_job { " This column leaves out faults of the servers." } else { "" };
