@@ -39,7 +39,7 @@ fn a_suite_gets_one_annotation_for_each_cause_and_can_accept_a_change() {
             against,
             "`accept-margin` allows that",
         ),
-        (&[unfenced, damage], against, "accepts that no-lost-update breaks"),
+        (&[unfenced, damage], against, "accepts that exclusive-effect breaks"),
         (&[], "s/one.toml --against before", "no longer checks two/ours"),
     ] {
         let text = after(edits, args, 0);

@@ -123,13 +123,6 @@ fn a_kill_during_a_sync_saves_nothing() {
 }
 
 #[test]
-fn a_power_cut_loses_unsynced_data_while_its_process_is_down() {
-    let kill = "[[fault]]\nat = '300ms'\nkill = { who = 'node-1' }\n";
-    let faults = [kill, &crash("power-cut", "500ms")].concat();
-    assert_eq!(left(async || overwrite("new").await?.flush().await, &faults), "<new><old>");
-}
-
-#[test]
 fn a_write_without_a_flush_can_miss_the_sync_of_another_handle() {
     let unflushed = async || {
         File::options().write(true).open("f").await?.write_all(b"new").await?;

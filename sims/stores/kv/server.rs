@@ -398,8 +398,7 @@ impl Server for KvServer {
         }
         self.log_length = whole;
         self.log_length_rewritten = whole;
-        world.report_up(boot == StartKind::Again && std::mem::take(&mut self.lost_rows));
-        self.unacknowledged.clear();
+        world.report_up(boot == StartKind::Again && self.lost_rows);
         let now = world.wall().as_millis();
         for (key, was_known) in std::mem::take(&mut self.recovered) {
             let Some(row) = self.keys.row(&key) else { continue };
@@ -526,7 +525,7 @@ impl Server for KvServer {
     }
 
     fn died(&mut self, world: &mut ServerContext<'_>, _death: DeathCause) {
-        let unpromised = self.unacknowledged.clone();
+        let unpromised = std::mem::take(&mut self.unacknowledged);
         let is_promised = |key: &Arc<str>| !unpromised.contains(key);
         let (mut rows, _) = log::load(world.disk().read(FILE));
         if self.defects.expires_during_replay {
@@ -535,7 +534,7 @@ impl Server for KvServer {
         }
         let memory = self.keys.rows();
         let mut known = memory.keys().chain(rows.keys());
-        self.lost_rows |= known.any(|key| is_promised(key) && memory.get(key) != rows.get(key));
+        self.lost_rows = known.any(|key| is_promised(key) && memory.get(key) != rows.get(key));
         let same_value =
             |key: &Arc<str>, row: &KeyState| memory.get(key).is_some_and(|it| it.value == row.value);
         for (key, row) in rows.iter().filter(|(key, row)| memory.get(*key) != Some(*row)) {

@@ -112,7 +112,13 @@ fn tasks(answer: &RowAnswer, kind: JobKind, wanted: Wanted) -> Vec<Task> {
     let mut tasks = Vec::from_iter(answer.limits.is_safe().then_some(Task::Mix));
     if answer.cure_of.is_none() {
         // No switch keeps a lease from ending while its holder is paused, or its clock is slow.
-        let families = [FaultFamily::Crash, FaultFamily::Partition, FaultFamily::Skew, FaultFamily::Other];
+        let families = [
+            FaultFamily::Crash,
+            FaultFamily::Partition,
+            FaultFamily::Skew,
+            FaultFamily::Eviction,
+            FaultFamily::Other,
+        ];
         let red = answer
             .two_holders
             .iter()

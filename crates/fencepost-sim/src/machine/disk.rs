@@ -29,9 +29,6 @@ pub struct Disk {
     pub(crate) last_error: Option<(u16, Instant)>,
     /// The `corrupt` and `wipe` faults that the program's files have yet to suffer.
     pub(crate) damage: Vec<FaultKind>,
-    /// Whether the server keeps its files in a model of its own, which may have unsynced data at any time.
-    #[doc(hidden)]
-    pub has_other_files: bool,
 }
 
 #[derive(Clone, Debug, Default, Hash)]

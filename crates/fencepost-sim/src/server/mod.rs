@@ -97,8 +97,8 @@ pub trait Server {
     }
 
     /// Called when the process has died. The server forgets everything that was only in memory, and
-    /// reports the loss with [`ServerContext::report_row`]. It is called again if a power cut loses unsynced data
-    /// while the process is down. So the last call sees the disk as the next start will. Nothing can be sent from here.
+    /// reports the loss with [`ServerContext::report_row`]. The disk is already as the next start will
+    /// find it. Nothing can be sent from here.
     fn died(&mut self, world: &mut ServerContext<'_>, death: DeathCause);
 }
 

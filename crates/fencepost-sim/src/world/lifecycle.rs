@@ -23,9 +23,6 @@ impl WorldState {
     /// Cuts the power of a machine. Its peers are not told, and nothing that is sent to it arrives.
     pub fn cut_power(&mut self, machine: MachineId) {
         let process = process_on(machine);
-        let state = &self.machines[machine];
-        let is_unsynced = state.powered && state.disk.has_other_files || state.disk.has_unsynced_data();
-        let may_lose_data = self.plan.rules.kill_drops_syncs && is_unsynced;
         self.machines[machine].powered = false;
         self.machines[machine].lost_power = Some(self.now);
         self.network.disturbances.partitions.push(Partition::without_power(machine));
@@ -40,8 +37,6 @@ impl WorldState {
             self.die(process, DeathCause::PowerLost);
             self.network.forget_connections_of(process);
             self.network.forget_links_of(process);
-        } else if may_lose_data {
-            self.notifications.push_back(Notification::Died(process, DeathCause::PowerLost));
         }
     }
 

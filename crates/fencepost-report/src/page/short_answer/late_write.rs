@@ -27,5 +27,10 @@ pub(super) fn key(job: Option<&JobAnswer>) -> String {
 /// `None` if no pause before a write has damaged the data.
 fn margin(row: &RowAnswer) -> Option<String> {
     let column = row.limits.of_data().find(|it| it.faults == FaultFamily::PausedWrite)?;
-    (column.tolerated != Tolerated::All).then(|| tolerated(&column.tolerated))
+    match &column.tolerated {
+        Tolerated::All => None,
+        // The table already says that the job does harm without any fault.
+        Tolerated::Margin(margin) if margin.fault.is_none() => None,
+        other => Some(tolerated(other)),
+    }
 }
