@@ -198,6 +198,7 @@ fn read(external: &ExternalLock, vocabulary: &Vocabulary) -> Result<Variant, Dia
 /// Merges the settings of an external lock. Its own take precedence, then values on which the scenario's
 /// variants in `peers` agree, then defaults.
 fn merged(variant: &Variant, peers: &[&Variant], external: &ExternalLock) -> Settings {
+    let keeps_alive = |settings: &Settings| (variant.descriptor.features)(settings).keep_alive;
     let mut settings = variant.settings.clone();
     for spec in variant.descriptor.settings {
         if external.settings.iter().any(|(name, _)| name == spec.name) {
@@ -205,8 +206,14 @@ fn merged(variant: &Variant, peers: &[&Variant], external: &ExternalLock) -> Set
         }
         let mut values = peers.iter().filter_map(|other| other.settings.get(spec.name));
         let Some(first) = values.next() else { continue };
-        if values.all(|value| value == first) && spec.kind.check(first).is_ok() {
-            settings.set(spec.name, first.clone());
+        if !values.all(|value| value == first) || spec.kind.check(first).is_err() {
+            continue;
+        }
+        let mut changed = settings.clone();
+        changed.set(spec.name, first.clone());
+        // A session keeps its keep-alives, even beside locks that are not renewed.
+        if keeps_alive(&changed) || !keeps_alive(&settings) {
+            settings = changed;
         }
     }
     settings
