@@ -103,7 +103,7 @@ fn a_wrong_job_is_refused_before_any_run() {
 fn no_headroom_is_promised_beside_a_value_that_was_not_used() {
     let run = |more: &str| {
         let project = TempProject::new();
-        project.write(FILE, format!("lock = 'coordinator'\njob = {{ lease = '3s', work = '1s' }}\n[environment]\npause.max = '1s'\n{more}"));
+        project.write(FILE, format!("lock = 'coordinator'\njob = {{ lease = '3s', work = '1s', write-timeout = '1m' }}\n[environment]\npause.max = '1s'\n{more}"));
         project.run("compare lock.toml --accept")
     };
     run("").expect(0, &["pause (1s): 800ms left"]);

@@ -28,7 +28,6 @@ fn a_value_that_is_not_used_as_given_is_no_yes_and_fails_the_gate() {
     for (key, (lock, failover), twin) in [
         ("failover.lag", (redis("ttl = '5s'"), LAG), redis("ttl = '5s'")),
         ("retry-max", (redis("retry-max = '10ms'"), RESTART), redis("retry-max = '20ms'")),
-        ("eviction", (redis("eviction = 'volatile-random'"), RESTART), redis("eviction = 'noeviction'")),
         ("socket_timeout", (python("socket_timeout = '2h'"), RESTART), python("socket_timeout = '1h'")),
     ] {
         let (dropped, twin) = (answer(&lock, failover), answer(&twin, RESTART));

@@ -12,13 +12,14 @@ use toml::Table;
 const SAFE: &str = "
 lock = 'redis'
 settings = { ttl = '2s', persistence = 'aof-always', fencing = true, retry-min = '200ms', retry-max = '200ms' }
+job.write-timeout = '1m'
 [environment]
 pause = { max = '500ms' }
 round-trip = { max = '4ms' }
 holds = { max = '500ms' }
 ";
 
-const JOB_KEYS: [&str; 5] = ["job", "variant", "floor.data", "floor.two-holders", "floor.outage"];
+const JOB_KEYS: [&str; 6] = ["job", "variant", "scenario", "floor.data", "floor.two-holders", "floor.outage"];
 
 /// The path of every key that takes no table.
 fn paths(table: &TableSpec, prefix: &str) -> Vec<String> {
@@ -80,6 +81,7 @@ fn every_key_has_an_effect_or_is_named() {
     let listed = with(base, "environment.pause", "{ from = 'pauses.csv', column = 'a', unit = 'ms' }");
     let (all, mut silent) = (paths(&TOP, ""), Vec::new());
     // All formats are read alike. `tests/jobs` tests the numbers of a job, its variants and the floors of its columns.
+    // `tests/reports` tests the expectations for scenarios.
     let is_read = |path: &&String| *path != "format" && !JOB_KEYS.iter().any(|key| path.starts_with(key));
     for path in all.iter().filter(is_read).filter(|path| !leaves_headroom_alone(path)) {
         let (before, changed) = match path.rsplit('.').next() {

@@ -21,6 +21,8 @@ fault = [{ every = '1500ms', partition = { who = 'holder', hold = '1200ms' } }]
 
 /// A lock that a constant error of a clock affects.
 const BY_CLIENT_CLOCKS: &str = "{ lock = 'sql-lease', settings = { clock = 'client', ttl = '1s' } }";
+const CUT_AND_PAUSE: &str = "[{ at = '1s', partition = { who = 'holder', from = 'servers', hold = '2s' } }, \
+    { at = '1s', pause = { who = 'holder', hold = { min = '10ms', max = '2s' } } }]";
 
 /// A list with one fault of this kind, which takes effect.
 fn fault(kind: &str) -> String {
@@ -89,6 +91,11 @@ fn preparation(path: &str) -> &'static [(&'static str, &'static str)] {
             &[("workload.obeys-deadline", "false"), ("workload.hold", "'2s'")]
         }
         "workload.skip-idle" => &[("variant.it.settings.ttl", "'30s'"), ("workload.hold", "'9s'")],
+        "workload.early-timer" => &[(
+            "fault",
+            "[{ at-point = { kind = 'send', message = 'write' }, pause = { who = 'clients', hold = '2s' } }]",
+        )],
+        "search.measures" => &[("fault", CUT_AND_PAUSE)],
         "fault.skew.by" => &[("variant.it", BY_CLIENT_CLOCKS), ("fault.skew.who", "'c1'")],
         _ if is_about_files(path) => {
             &[("variant.it", "{ lock = 'with-files' }"), ("workload.hold", "'100ms'"), ("length", "'2s'")]
@@ -144,6 +151,7 @@ fn values(path: &str) -> [&'static str; 2] {
             _,
             "seeds" | "seeds-max" | "count" | "owners-per-client" | "per-owner" | "nth" | "effort" | "seed",
         ) => ["1", "2"],
+        (_, "measures") => ["", "'pause'"],
         (_, "crowds-up-to") => ["", "5"],
         (_, "jobs-per-second") => ["", "1000"],
         ("variant.it.floor", _) => ["", "{ outage = '1ms' }"],
@@ -176,7 +184,7 @@ fn values(path: &str) -> [&'static str; 2] {
         (_, "event") => ["'acquired'", "'released'"],
         (_, "kind" | "message") => ["'read'", "'write'"],
         (_, "direction") => ["'to'", "'from'"],
-        (_, "ordered" | "obeys-deadline" | "skip-idle" | "background") => ["false", "true"],
+        (_, "ordered" | "obeys-deadline" | "skip-idle" | "early-timer" | "background") => ["false", "true"],
         (_, "readers" | "ask-status" | "rate") => ["'10%'", "'90%'"],
         (_, "drift" | "ppm") => ["100000", "200000"],
         ("workload.hold.max", _) | (_, "length" | "progress-bound" | "every") => ["'2s'", "'3s'"],
