@@ -238,3 +238,22 @@ fn a_page_that_somebody_has_edited_is_not_replaced() {
     project.run("report stored").expect(254, &["has been edited"]);
     assert!(project.read("stored/index.html").ends_with("<p>Ours.</p>"));
 }
+
+/// The sooner renewal lets one random run meet the harm, and leaves its margin as it is.
+#[test]
+fn a_harm_that_the_search_of_the_baseline_had_found_is_not_new_in_a_random_run() {
+    let project = TempProject::new();
+    let (_, cut_off) =
+        fencepost_catalogue::team_suite().into_iter().find(|it| it.0.ends_with("cut-off.toml")).unwrap();
+    project.write("suite/cut-off.toml", cut_off);
+    let settings = "ttl = '23s', renew = '5750ms', reserve = '4140ms', fencing = true";
+    project.write(
+        DESIGNS,
+        format!("[variant.ours]\nlock = 'redis'\nsettings = {{ {settings} }}\ngate = 'token'\n"),
+    );
+    project.run("run suite --grid --out before").expect(0, &["exclusion*"]);
+    replace(&project, DESIGNS, "5750ms", "5463ms");
+    project.run(AGAINST).expect(0, &["0 of 20 runs before, 1 of 20 now"]);
+    replace(&project, DESIGNS, "4140ms", "2s");
+    project.run(AGAINST).expect(1, &["margin of exclusion"]);
+}

@@ -320,7 +320,11 @@ fn change(
     let empty = StoredProperty::empty(&property.property);
     let older = before.property(&property.property).unwrap_or(&empty);
     let ((was, old_seed), (is, seed)) = (break_level(older), break_level(property));
-    let kind = if is > was {
+    // A random run may meet by chance what the older search had found. The margins decide then.
+    let was_known = now.search.is_some() && level_in_search(before, name) >= Some(is);
+    let kind = if is > was && was_known {
+        ChangeKind::Moved
+    } else if is > was {
         let both_ran = seed.is_some_and(|seed| has_run(before, old_part, seed));
         if both_ran { ChangeKind::Worse(was, is) } else { ChangeKind::Uncovered(was, is) }
     } else if is < was && old_seed.is_some_and(|seed| has_run(now, new_part, seed)) {
@@ -344,16 +348,11 @@ fn change(
 /// A violation in the newer sweep's search that is worse than anything in the older sweep. `None` unless both searched.
 fn worse_in_search(before: &StoredRow, now: &StoredRow, property: &StoredProperty) -> Option<PropertyChange> {
     let name = &property.property;
-    let searched = |row: &StoredRow| {
-        let found = row.search.as_ref()?.found.iter().filter(|found| found.property == *name);
-        let level = |is_inside| if is_inside { BreakLevel::Inside } else { BreakLevel::Outside };
-        Some(found.map(|found| level(found.standing == Standing::Inside)).max().unwrap_or(BreakLevel::Held))
-    };
     // A search ends at its first lost update, so it says nothing about the other properties then.
     let has_ended_early =
         before.search.as_ref()?.found.iter().any(|found| found.property == property_name::NO_LOST_UPDATE);
     let older = before.property(name).filter(|_| !has_ended_early)?;
-    let (was, is) = (searched(before)?.max(break_level(older).0), searched(now)?);
+    let (was, is) = (level_in_search(before, name)?.max(break_level(older).0), level_in_search(now, name)?);
     (is > was).then(|| PropertyChange {
         case: Some(now.story(Harm::of_property(name))),
         scenario: now.head.scenario.clone(),
@@ -363,6 +362,13 @@ fn worse_in_search(before: &StoredRow, now: &StoredRow, property: &StoredPropert
         counts: [(older.broken, before.runs), (property.broken, now.runs)],
         is_guarded: is_safety(name),
     })
+}
+
+/// How badly a property broke in the search of a row; `None` if it was not searched.
+fn level_in_search(row: &StoredRow, property: &str) -> Option<BreakLevel> {
+    let found = row.search.as_ref()?.found.iter().filter(|found| found.property == property);
+    let level = |is_inside| if is_inside { BreakLevel::Inside } else { BreakLevel::Outside };
+    Some(found.map(|found| level(found.standing == Standing::Inside)).max().unwrap_or(BreakLevel::Held))
 }
 
 /// How badly a property broke, and the first seed that shows it.
