@@ -52,13 +52,14 @@ pub(super) const PRESET: Preset = Preset {
         "when the last replica has gone, the library needs about 3 s to stop waiting for it; the model stops at once",
         "a retried unlock counts only once in the library; in the model a release without an answer releases all \
          nested holds",
+        "the watchdog runs until `unlock` has timed out, so the key of a lost `unlock` can be renewed once more",
         "one watchdog renews all locks of a client together, so the first renewal may come sooner",
         "the watchdog's timer is up to 100 ms late; in the model it is always that late",
         "with replicas, the library waits for all of them up to `slavesSyncTimeout`, but one is enough; the model \
          waits for one",
         "after a restart of the server, the library may need seconds to reconnect; the model does so at once",
         Preset::MAY_HIDE_HARM,
-        "the lock belongs to a thread, so a late `unlock` can free the next lock of that thread",
+        "the next `lock` of a thread can be freed by its late `unlock`, or count twice after a lost one",
         "the pauses between retries are random and grow, so the last retry in time may come sooner",
     ],
 };
@@ -118,6 +119,8 @@ fn convert(options: &Settings) -> Result<MappedSettings, OptionConflict> {
         ("command-retries", options.number("retryAttempts").into()),
         ("command-retry-interval", again.min(NO_TIMEOUT).into()),
         ("failed-renewal", if options.word(VERSION) == "3.0" { "stop" } else { "next" }.into()),
+        // Seen in 4.8.0: an `unlock` that was sent counts as not idempotent, and ends with its time-out.
+        ("release-again", (options.word(VERSION) == "3.0").into()),
         ("deadline", false.into()),
         ("late-grant", true.into()),
         ("drift-allowance", 0.into()),

@@ -29,7 +29,8 @@ fn a_key_stays_for_its_lease_once_the_library_has_given_up_its_release() {
         ("{ preset = 'redis-py', timeout = '10s' }", 1),
         ("{ preset = 'redis-py', timeout = '10s', retries = 3 }", 4),
         ("{ preset = 'python-redis-lock', expire = '10s' }", 1),
-        ("{ preset = 'redisson-rlock', leaseTime = '10s', retryAttempts = 1 }", 2),
+        ("{ preset = 'redisson-rlock', leaseTime = '10s' }", 1),
+        ("{ preset = 'redisson-rlock', leaseTime = '10s', version = '3.0', retryAttempts = 1 }", 2),
         ("{ preset = 'redsync', WithExpiry = '10s', WithTries = 1 }", 4),
         ("{ preset = 'node-redlock', duration = '10s', retryCount = 2 }", 3),
     ] {

@@ -154,7 +154,7 @@ fn a_clean_result_counts_lost_locks_and_names_the_gaps_of_a_preset() {
     project.write("s.toml", format!("{scenario}fault = [{{ at = '2s', restart = {{ who = 'server' }} }}]"));
     project.run("run s.toml --ask").expect(0, &["a living holder lost its lock 2 times"]);
     project.write("s.toml", scenario.replace("'redis'", "{ preset = 'redisson-rlock', version = '3.10.3' }"));
-    project.run("run s.toml").expect(0, &["not modelled: the lock belongs to a thread", "before 3.37"]);
+    project.run("run s.toml").expect(0, &["not modelled: the next `lock` of a thread", "before 3.37"]);
 }
 
 #[test]

@@ -66,7 +66,12 @@ impl<E: Env, P: KeyValue> RedisLock<E, P> {
             };
             match reply {
                 reply @ Reply::Done(_) => return RetryOutcome { reply, sent_at, last_unanswered },
-                Reply::Unknown => last_unanswered = Some(sent_at),
+                Reply::Unknown => {
+                    last_unanswered = Some(sent_at);
+                    if purpose == Purpose::Release && !self.settings.release_again {
+                        break;
+                    }
+                }
                 // The server refused the connection, so this try was not sent. Earlier tries may still have
                 // been executed.
                 Reply::Refused if !self.settings.refused_again => break,

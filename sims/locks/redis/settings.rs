@@ -59,6 +59,8 @@ settings! {
         /// whether an acquire without an answer is retried, and recognises the key of its first attempt; many
         /// libraries mistake it for somebody else's
         acquire_again: bool = true;
+        /// whether a release without an answer is retried; one that could not be sent always is
+        release_again: bool = true;
         /// whether an acquire without an answer is undone in the background; if not, its key stays until it
         /// expires
         clean_up: bool = true;
@@ -166,7 +168,8 @@ pub(crate) fn unused(settings: &Settings) -> Unused {
     let redis = RedisSettings::of(settings);
     let is_retried = redis.command_retries > 0;
     let is_below_cap = redis.pause_before(redis.command_retries) < redis.command_retry_interval;
-    let of_retries = ["command-retry-interval", "command-retry-first", "refused-again", "acquire-again"];
+    let of_retries =
+        ["command-retry-interval", "command-retry-first", "refused-again", "acquire-again", "release-again"];
     let of_expiry = ["deadline", "reserve", "drift-allowance", "renew", "max-hold", "late-grant"];
     let too_long = format!(
         "no pause is longer than `command-retry-interval`, which is {}; raise that",

@@ -219,25 +219,20 @@ impl Pair {
         all
     }
 
-    /// The longest outage of the preset and of the library, if the first `count` releases of `c1` are lost.
-    fn outages_after_lost_releases(&self, count: u32) -> [Span; 2] {
-        let lost = |nth| {
-            format!("[[fault]]\nmessage = {{ kind = 'release', client = 'c1', nth = {nth}, lose = true }}\n")
-        };
-        let faults = String::from_iter((1..=count).map(lost));
-        self.project.write("world.toml", self.world(&self.preset_keys(), &faults, LEASE));
-        [self.project.run(RUN).stdout, self.run_library(RUN, &faults, LEASE)]
-            .map(|lines| row_in(&lines)["tally"]["longest_outage"].as_str().unwrap().parse().unwrap())
+    /// The longest outage of the preset and of the library, if the only release of `c1` is lost.
+    fn outages_after_lost_release(&self) -> [Span; 2] {
+        let fault =
+            "workload.per-owner = 1\n[[fault]]\nmessage = { kind = 'release', client = 'c1', lose = true }";
+        self.project.write("world.toml", self.world(&self.preset_keys(), fault, LEASE));
+        let outages = [self.project.run(RUN).stdout, self.run_library(RUN, fault, LEASE)]
+            .map(|lines| row_in(&lines)["tally"]["longest_outage"].as_str().unwrap().parse().unwrap());
+        println!("{}: outages of the preset and of the library: {outages:?}", self.name);
+        outages
     }
 
-    /// `tries` is the number of releases after which the library gives up.
-    fn assert_same_outages(&self, tries: u32, tolerance: Span) {
-        for count in [1, tries] {
-            let [preset, library] = self.outages_after_lost_releases(count);
-            println!("{}: {count} lost, outage of the preset {preset}, of the library {library}", self.name);
-            assert!(preset.0.abs_diff(library.0) <= tolerance.0);
-            assert_eq!(library > Span(LEASE.0 / 2), count == tries);
-        }
+    fn assert_same_outage_after_lost_release(&self) {
+        let [preset, library] = self.outages_after_lost_release();
+        assert!(library > Span(LEASE.0 / 2) && preset.0.abs_diff(library.0) <= Span::from_millis(300).0);
     }
 
     fn assert_agrees(&self) {
@@ -347,12 +342,14 @@ fn the_preset_of_redisson_needs_its_late_timer_to_lose_the_lease_as_early_as_the
 #[test]
 #[ignore = "needs tracing, examples, redis-server"]
 fn redis_py_has_the_outage_of_its_preset_after_a_lost_release() {
-    Pair::new("redis-py", "timeout = '10s'", SHORT_WORK).assert_same_outages(1, Span::from_millis(300));
+    Pair::new("redis-py", "timeout = '10s'", SHORT_WORK).assert_same_outage_after_lost_release();
 }
 
-/// The library's pauses between its retries are random, from 1 s to 2 s.
+/// The library's watchdog runs until `unlock` has timed out, after 3 s. So it can renew the lease once more.
 #[test]
 #[ignore = "needs tracing, examples, redis-server"]
-fn redisson_has_the_outage_of_its_preset_after_lost_releases() {
-    Pair { work: SHORT_WORK, ..redisson() }.assert_same_outages(5, TIMER_STEP);
+fn redisson_has_the_outage_of_its_preset_after_a_lost_release() {
+    Pair { work: Span::from_millis(100), ..redisson() }.assert_same_outage_after_lost_release();
+    let [preset, renewed_again] = Pair { work: SHORT_WORK, ..redisson() }.outages_after_lost_release();
+    assert!((preset..=preset + SHORT_WORK + Span::from_secs(3)).contains(&renewed_again));
 }
