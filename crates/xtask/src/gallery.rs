@@ -56,20 +56,27 @@ fn write_pages(root: &Path) -> io::Result<()> {
     let presets = listed(&program, "presets")?.join(",");
     fencepost(&["compare", &presets, "--out", &stored, "--html", "reports/gallery/comparison.html"])?;
     let stored = folder.join("team").display().to_string();
-    fencepost(&[
-        "run",
-        "scenarios/team",
-        "--grid",
-        "--out",
-        &stored,
-        "--html",
-        "reports/gallery/suite.html",
-    ])?;
+    // The shipped suite has no floors and no runs with many clients. A copy gets both, as that of a team may.
+    let suite = folder.join("accepted/scenarios");
+    copy_with_crowds(&root.join("scenarios/team"), &root.join(&suite))?;
+    let suite = suite.display().to_string();
+    fencepost(&["run", &suite, "--grid", "--accept", "--no-store"])?;
+    fencepost(&["run", &suite, "--grid", "--out", &stored, "--html", "reports/gallery/suite.html"])?;
     let stored = folder.join("systems").display().to_string();
     fencepost(&["run", "real/systems/scenarios", "--ask", "--seeds", "5", "--measure", "--out", &stored])?;
     fencepost(&["report", &stored, "--out", "reports/gallery/systems.html"])?;
     keep_only_scenarios(&root.join(folder))?;
     add_navigation(root, "gallery")
+}
+
+fn copy_with_crowds(from: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let text = fs::read_to_string(entry.path())?.replace("# crowds-up-to =", "crowds-up-to =");
+        fs::write(to.join(entry.file_name()), text)?;
+    }
+    Ok(())
 }
 
 /// Deletes all of the stored runs but the scenario files that `compare` has written, which the commands of the pages name.
