@@ -1,10 +1,9 @@
 //! Gives a real Redis the settings that fencepost prints, and holds the result against the model.
 
-use crate::support::TempProject;
+use crate::support::{TempProject, sleep_millis};
 use std::io::{BufRead, BufReader, Write};
 use std::os::unix::net::UnixStream;
 use std::process::{Child, Command, Stdio};
-use std::time::Duration;
 
 const GRANTED: &str = "+OK";
 const DIRECTIVES: [&str; 3] = ["appendonly ", "appendfsync ", "maxmemory-policy "];
@@ -15,13 +14,12 @@ struct RealRedis {
 }
 
 impl RealRedis {
-    #[expect(clippy::disallowed_methods, reason = "a real server takes real time to start")]
     fn start(project: &TempProject, settings: &[String]) -> RealRedis {
         project.write("redis.conf", format!("port 0\nunixsocket socket\n{}\n", settings.join("\n")));
         let mut command = Command::new("redis-server");
         command.arg("./redis.conf").current_dir(project.path(".")).stdout(Stdio::null());
         let process = command.spawn().unwrap();
-        let wait = || std::thread::sleep(Duration::from_millis(20));
+        let wait = || sleep_millis(20);
         let connect = |_| UnixStream::connect(project.path("socket")).inspect_err(|_| wait()).ok();
         let connection = BufReader::new((0..500).find_map(connect).expect("redis-server starts"));
         let mut server = RealRedis { process, connection };
@@ -85,7 +83,11 @@ fn model_grants_twice(settings: &str, fault: &str) -> bool {
     let head = "title = 't'\nseeds = 3\nlength = '5s'\nlock = 'redis'\nworkload.hold = '2s'";
     let fault = format!("fault = [{{ on = {{ event = 'acquired', after = '50ms' }}, {fault} }}]");
     project.write("s.toml", format!("{head}\nsettings = {{ {settings} }}\n{fault}"));
-    project.run("run s.toml").stdout.contains("exclusive-grant")
+    let output = project.run("run s.toml");
+    let grants_twice = output.stdout.contains("exclusive-grant");
+    // A refused file or a fault without effect must not pass for a safe lock.
+    output.expect(i32::from(grants_twice), &[if grants_twice { "UNEXPECTED" } else { "nothing broke" }]);
+    grants_twice
 }
 
 #[test]
