@@ -19,3 +19,10 @@ fn long_sweep_of_the_multi_paxos_example() {
         .expect(1, &["multi-paxos kept its promises"]);
     assert!(text.matches("\nFAILED").count() >= 13, "{text}");
 }
+
+#[test]
+#[ignore = "needs --long"]
+fn long_sweep_of_the_rslock_example() {
+    let args = "test --manifest-path sims/examples/rslock/Cargo.toml --target-dir target/openraft";
+    CommandOutput::of(&mut command_in(ROOT, "cargo", args)).expect(0, &["1 passed"]);
+}

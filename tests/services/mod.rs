@@ -11,6 +11,8 @@ mod on_raft;
 mod on_tokio;
 mod ordinary_rust;
 mod protocol_only;
+mod redis_crate;
+mod regressions;
 mod tcp;
 pub mod template;
 mod together;

@@ -146,6 +146,11 @@ fn real_sockets_files_and_names_are_refused_with_their_cure() {
     let doubt = |service| Trial::of(service, SECOND).doubt();
     let socket = servers(async |_, _| tokio::net::TcpListener::bind("127.0.0.1:0").await.map(drop));
     assert!(doubt(socket).contains("`fencepost_io::net`"));
+    let blocking =
+        servers(async |cluster: Cluster, _| std::net::TcpStream::connect(cluster.servers[0]).map(drop));
+    assert!(doubt(blocking).contains("--template redis-crate"));
+    let datagrams = servers(async |_, _| tokio::net::UdpSocket::bind("127.0.0.1:0").await.map(drop));
+    assert!(doubt(datagrams).contains("not TCP"));
     let file = servers(async |_, _| std::fs::write("/dev/null", "x"));
     assert!(doubt(file).contains("`fencepost_io::fs`"));
     let name = servers(async |_, _| TcpListener::bind("localhost:0").await.map(drop));

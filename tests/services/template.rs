@@ -24,7 +24,11 @@ mod real {
 }
 
 pub fn system() -> Service {
-    fencepost_io::service(3, my_lock::server::serve, my_lock::client::Client::new).with_tokens()
+    system_of(3)
+}
+
+pub fn system_of(servers: usize) -> Service {
+    fencepost_io::service(servers, my_lock::server::serve, my_lock::client::Client::new).with_tokens()
 }
 
 #[test]

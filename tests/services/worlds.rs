@@ -96,6 +96,23 @@ fn leaders_change_in_a_row_and_holders_renew_beside_a_leader_that_is_cut_off() {
 }
 
 #[test]
+fn a_few_servers_also_get_a_steadily_slow_network_and_absences_in_turn() {
+    const FIRST_BARE_MAJORITY: u64 = 1 << 60;
+    for servers in 1..=3 {
+        let catalogue = fencepost::catalogue().with("mine", super::template::system_of(servers));
+        let plans = plans(&catalogue, "mine", FIRST_BARE_MAJORITY..FIRST_BARE_MAJORITY + 20);
+        assert!(plans.iter().any(|plan| plan.network.latency.min().as_millis() > 20), "{servers}");
+        assert!(
+            plans.iter().any(|plan| plan.workload.think.max() > plan.workload.hold.max().saturating_mul(10))
+        );
+        assert!(
+            plans.iter().flat_map(|plan| &plan.faults).all(|fault| !fault.what.lacks_target()),
+            "{servers}"
+        );
+    }
+}
+
+#[test]
 fn the_plan_of_each_world_can_be_kept_as_a_scenario_file() {
     let catalogue = catalogue();
     let (vocabulary, faults) = (catalogue.vocabulary(), |plan: &Plan| {

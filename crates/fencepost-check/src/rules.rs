@@ -96,6 +96,16 @@ fn assume_client_clocks_for_expiry(claims: &mut [Claim]) {
     }
 }
 
+/// Adds a claim without assumptions for each property that the plan promises, and the data sheet does not.
+fn claim_promised(claims: &mut Vec<Claim>, plan: &Plan) {
+    let all = property_name::PROPERTIES.iter().map(|(property, _)| *property);
+    for property in all.filter(|it| plan.promised.iter().any(|promised| promised == it)) {
+        if claims.iter().all(|claim| claim.property != property) {
+            claims.push(Claim { property, alternatives: vec![vec![]] });
+        }
+    }
+}
+
 impl Rules {
     /// Creates the rules for a plan of this system.
     ///
@@ -148,6 +158,7 @@ impl Rules {
         }
         needs.assume_timely_answers(&mut claims);
         assume_client_clocks_for_expiry(&mut claims);
+        claim_promised(&mut claims, plan);
         let sites = [Site::Resource, Site::Provider].into_iter().filter(|_| plan.workload.provider.is_some());
         let of_site = |site| {
             let claims = descriptor.claims_at(site, &context).into_iter();
@@ -356,6 +367,7 @@ mod tests {
             progress_bound: Span::from_secs(30),
             budget: Budget::default(),
             overrides: vec![],
+            promised: vec![],
         }
     }
 

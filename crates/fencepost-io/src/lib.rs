@@ -6,7 +6,10 @@
 //! A client implements [`Lock`], and `service` hands it to fencepost together with the server.
 //! `fencepost new lock mine --template quorum` writes both, and `docs/own-lock.md` is the guide.
 //!
+//! A library that connects with `tokio::net` gets the simulated network too, so a published client runs as it is.
+//!
 //! **Features.** `simulator` is on by default. Turn it off for production, so that no function of libc is replaced.
+//! `redis` adds the function of that name, which gives such a client simulated Redis servers.
 
 #[cfg(feature = "simulator")]
 macro_rules! either {
@@ -34,6 +37,8 @@ pub use reports::{
     report_ack, report_applied, report_freed, report_holder, report_leader, report_log, report_recovered,
     report_snapshot, report_state, report_vote,
 };
+#[cfg(feature = "redis")]
+pub use simulated::redis::{RedisServers, RedisSystem, redis};
 #[cfg(feature = "simulator")]
 pub use simulated::service;
 #[cfg(not(feature = "simulator"))]

@@ -5,7 +5,7 @@ use crate::kind::JobKind;
 use crate::margins::what_if::WhatIf;
 use crate::rows::{JobRow, USUAL_WORKLOAD};
 use crate::scenarios::times::Times;
-use fencepost_model::{LockKind, Span};
+use fencepost_model::Span;
 use fencepost_scenario::{Job, Variant};
 use fencepost_sweep::selection::named_locks;
 use fencepost_verify::{Effort, SearchLimits, Subject, Verifier};
@@ -44,7 +44,7 @@ impl MixedFaults {
         // The usual job stands for any update of a row, so its runs have all workloads.
         let is_usual = row.kind() == JobKind::Row && row.workload() == USUAL_WORKLOAD;
         subject.job = Job { work, workload: (!is_usual).then(|| row.workload()), ..row.job };
-        let effort = if lock.kind == LockKind::TokioService { EFFORT_ON_TOKIO } else { EFFORT };
+        let effort = if lock.kind.is_on_tokio() { EFFORT_ON_TOKIO } else { EFFORT };
         let limits =
             SearchLimits { effort: Effort::times(effort).ok(), partition: None, jobs: NonZero::new(1) };
         let verifier = Verifier::new(catalogue, &subject, runtime);

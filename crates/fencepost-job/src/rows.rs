@@ -35,7 +35,7 @@ pub fn named_variants(
         for (_, lock) in named_locks::resolve(catalogue, index, name)?.variants() {
             match locks.iter().find(|known| known.name == lock.name) {
                 None => {
-                    let is_bare_service = lock.kind.is_service() && lock.name == *name;
+                    let is_bare_service = lock.kind.has_opaque_client() && lock.name == *name;
                     without_lease.extend(is_bare_service.then_some(locks.len()));
                     locks.push(lock.clone());
                 }

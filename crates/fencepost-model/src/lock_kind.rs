@@ -12,6 +12,8 @@ pub enum LockKind {
     Service,
     /// A user's own servers and clients on tokio.
     TokioService,
+    /// A user's client on tokio, which talks to models of Redis over TCP.
+    TokioClient,
     /// Real programs.
     Real,
 }
@@ -23,6 +25,7 @@ impl LockKind {
         match sheet {
             _ if sheet.is_real() => LockKind::Real,
             _ if sheet.is_on_tokio() => LockKind::TokioService,
+            _ if sheet.not_modelled == Descriptor::TOKIO_CLIENT.not_modelled => LockKind::TokioClient,
             _ if sheet.is_service() => LockKind::Service,
             _ => LockKind::Model,
         }
@@ -37,8 +40,17 @@ impl LockKind {
         matches!(self, LockKind::Service | LockKind::TokioService)
     }
 
+    pub const fn is_on_tokio(self) -> bool {
+        matches!(self, LockKind::TokioService | LockKind::TokioClient)
+    }
+
+    /// Whether fencepost knows nothing of the client's time-outs and retries. Its holders renew by calling `extend`.
+    pub const fn has_opaque_client(self) -> bool {
+        self.is_service() || self.is_on_tokio()
+    }
+
     /// Whether the code runs outside the simulator's tasks, on sockets and files.
     pub const fn has_programs(self) -> bool {
-        matches!(self, LockKind::TokioService | LockKind::Real)
+        self.is_on_tokio() || self.is_real()
     }
 }

@@ -58,6 +58,9 @@ pub struct Plan {
     pub budget: Budget,
     /// Fixed values that replace individual random draws. Each pair holds the id of a draw and its value.
     pub overrides: Vec<(Cause, u64)>,
+    /// The properties that the lock has to keep in this run, even if its data sheet does not claim them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub promised: Vec<String>,
 }
 
 /// The lock under test, with its configuration.

@@ -76,6 +76,13 @@ impl RespServer {
         self.flush_output()
     }
 
+    /// Like [`receive`](RespServer::receive), for one command that the caller has parsed.
+    pub fn receive_command(&mut self, connection: ClientId, words: Vec<Bytes>) -> ServerOutput {
+        let mut bytes = Vec::new();
+        RespReply::strings(words).encode(Protocol::Resp2, &mut bytes);
+        self.receive(connection, &bytes, self.dataset.now)
+    }
+
     /// The next time at which the server acts without a request: a blocked command times out, or a
     /// key expires while a client tracks keys. `None` if there is no such time.
     pub fn next_deadline(&self) -> Option<Wall> {

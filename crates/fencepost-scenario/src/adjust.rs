@@ -64,7 +64,7 @@ impl Variant {
 
     /// The time between two renewals; `None` if there are none. The holder of a service makes them with `extend`.
     pub fn renewal(&self) -> Option<Span> {
-        if self.kind.is_service() {
+        if self.kind.has_opaque_client() {
             return self.time("renew");
         }
         let longest = self.features().service_level?.renewal?;

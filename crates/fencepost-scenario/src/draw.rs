@@ -94,6 +94,7 @@ impl Scenario {
             progress_bound: self.draft.progress_bound,
             budget: self.draft.budget,
             overrides: Vec::new(),
+            promised: self.expect.promised.iter().map(|property| (*property).to_owned()).collect(),
         };
         PlanSeries { scenario: self, variant, servers, limits, plan: Arc::new(plan) }
     }

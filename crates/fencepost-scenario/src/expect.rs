@@ -17,6 +17,8 @@ pub struct Expectations {
     pub broken: BTreeMap<String, Vec<&'static str>>,
     /// By variant: properties that may be violated.
     pub may_break: BTreeMap<String, Vec<&'static str>>,
+    /// Properties that count as promises of each variant, even if its data sheet lacks them or it has a planted bug.
+    pub promised: Vec<&'static str>,
     /// Events that each variant must show at least once, such as `lease-expiry`, `fired:kill`.
     pub sometimes: Vec<String>,
     /// The size down to which a margin may shrink since an earlier run; `None` if it may not shrink.
@@ -67,6 +69,11 @@ impl Expectations {
             for_all.retain(|property| !may_break.contains(property));
         }
         self.own_accepted_margins.extend(accepted_margin.map(|size| (variant.to_owned(), size)));
+    }
+
+    /// Whether the file expects a planted bug of this variant to break a promise, if it lists the property at all.
+    pub fn excuses_planted(&self, variant: &Variant, property: &str) -> bool {
+        variant.is_planted() && !self.promised.contains(&property)
     }
 
     /// Whether a broken promise of this variant counts like a violation outside its claims.
@@ -131,6 +138,10 @@ pub(crate) fn expect(
     // Every property must hold unless `broken` or `may-break` lists it. So `always` needs only its lines.
     for word in section.words("always", reader.errors).unwrap_or_default() {
         reader.property("", &word);
+    }
+    for word in section.words("promised", reader.errors).unwrap_or_default() {
+        let property = reader.property("", &word);
+        reader.expect.promised.extend(property);
     }
     reader.expect.sometimes = reader.sometimes(&section);
     reader.expect.broken = reader.by_variant(&section, "broken");

@@ -112,7 +112,7 @@ impl Variant {
     pub(crate) fn workload(&self, of_file: &WorkloadPlan) -> WorkloadPlan {
         let workload = self.own_workload.as_ref().unwrap_or(of_file);
         let extend_every =
-            workload.extend_every.or_else(|| self.kind.is_service().then(|| self.renewal())?);
+            workload.extend_every.or_else(|| self.kind.has_opaque_client().then(|| self.renewal())?);
         WorkloadPlan { commit: self.commit, provider: self.provider, extend_every, ..workload.clone() }
     }
 

@@ -65,6 +65,12 @@ impl ReplyTo {
         self.0.connection
     }
 
+    /// The client's call that has sent the request. A server may use it only for its reports.
+    #[doc(hidden)]
+    pub fn call(&self) -> Option<OpTag> {
+        self.0.cause.tag
+    }
+
     /// The name of the answer, such as `acquire-reply`. Faults in scenario files select messages by this
     /// name.
     pub fn label(&self) -> &'static str {

@@ -79,7 +79,7 @@ pub use result::RunResult;
 pub use run::{RunOptions, run, run_on};
 pub use runtime::Runtime;
 pub use server::{Pid, Server, ServerContext, StartKind};
-pub use service::{Service, ServiceSetup};
+pub use service::{FixedServers, Service, ServiceSetup};
 pub use stated_promises::StatedPromises;
 pub use system::{ClientContext, NotStarted, RealRun, SimSystem};
 pub use topology::{Outline, PROBE, RESOURCE, Topology, roster_of};

@@ -1,11 +1,13 @@
 //! The hooks through which real programs take the place of models. The simulator keeps time, the network, the faults,
 //! the workload and the resource, and a [`Server`](crate::Server) passes everything else on to each machine's program.
 
-use crate::exchange::Requester;
+use crate::exchange::{Exchange, MessageCause, ReplyTo, Requester, Wait};
 use crate::panics::Spinning;
 use crate::world::ScheduledStep;
 use crate::{LinkId, ServerContext, SimEnv};
 use fencepost_model::{Finding, Instant, OpTag, ProcessId, ProgramFailure, Span, TraceEvent, TriggerEvent};
+use std::cell::Cell;
+use std::rc::Rc;
 
 #[doc(hidden)]
 impl ServerContext<'_> {
@@ -78,6 +80,27 @@ impl ServerContext<'_> {
     /// Like [`name_request`](ServerContext::name_request), at the client.
     pub fn name_call(&mut self, name: (u64, u64), call: OpTag) {
         self.state.observer.name_request(name, Requester { tag: Some(call), tenure: None, sent: None });
+    }
+
+    /// Wraps a command that has arrived over a link as a request, so that its effects belong to a client's `call`. The
+    /// answer has to go over the link too.
+    pub fn request_over(
+        &self,
+        link: LinkId,
+        client: ProcessId,
+        call: Option<OpTag>,
+        sent: Instant,
+    ) -> ReplyTo {
+        ReplyTo(Rc::new(Exchange {
+            client,
+            server: self.me(),
+            answer_label: "data",
+            cause: MessageCause { tag: call, ..MessageCause::default() },
+            connection: Some(link.connection()),
+            sent: Cell::new(sent),
+            answer: Cell::new(None),
+            wait: Wait::default(),
+        }))
     }
 
     /// Makes all verdicts unclear, because the code has used something that is not simulated.

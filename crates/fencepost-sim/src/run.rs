@@ -150,6 +150,9 @@ fn run_at(
     }
     let tasks = world.close();
     let mut result = conclude(&mut shared.state.borrow_mut(), end?);
+    if let Some(programs) = inputs.real {
+        programs.complete(&mut result.history);
+    }
     if shared.state.borrow().budget.is_cut_short {
         make_unclear(&mut result.judgement, &UnclearReason::TailCutShort);
     }

@@ -5,7 +5,7 @@ use crate::stated_promises::StatedPromises;
 use crate::{FaultOutcome, Projection, Server, SimEnv, WithDescriptor, WithProjection};
 use fencepost_check::Property;
 use fencepost_lock::AnyLock;
-use fencepost_model::{Descriptor, LockKind, Plan, ProcessId, Roster, UnclearReason, UnusedSettings};
+use fencepost_model::{Descriptor, Event, LockKind, Plan, ProcessId, Roster, UnclearReason, UnusedSettings};
 use std::rc::Rc;
 use std::sync::Arc;
 
@@ -108,6 +108,9 @@ pub trait RealRun {
 
     /// The reason why the finished run cannot show that anything holds; `None` if it can.
     fn doubt(&self, faults: &[FaultOutcome]) -> Option<UnclearReason>;
+
+    /// Adds details to the recorded history, after the programs have ended.
+    fn complete(&self, _history: &mut [Event]) {}
 }
 
 /// A run whose programs did not get ready.

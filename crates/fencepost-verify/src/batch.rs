@@ -5,7 +5,9 @@ use crate::finished_run::FinishedRun;
 use crate::situation::Situation;
 use crate::tally::Tally;
 use crate::verifier::Verifier;
-use crate::world::{Dice, FIRST_SLOW_STEP, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind, with_slow_step};
+use crate::world::{
+    Dice, FIRST_BARE_MAJORITY, FIRST_SLOW_STEP, REHEARSAL, WORLDS_PER_BATCH, World, WorldKind, with_slow_step,
+};
 use fencepost_explore::search::{PlaceScope, SearchTarget, Strategy, SystematicOptions, SystematicStrategy};
 use fencepost_model::property_name::WELL_BEHAVED;
 use fencepost_model::{EndOfRun, Plan, StopFlag};
@@ -19,6 +21,8 @@ pub(crate) const STEPS_PER_BATCH: u64 = 100_000;
 /// runs can test the timing of its calls.
 const STEPS_FOR_SLOW_STEPS: u64 = STEPS_PER_BATCH / 12;
 const STEPS_FOR_SLOW_STEPS_OF_SERVICE: u64 = STEPS_PER_BATCH / 3;
+/// The further steps of a batch, for worlds with a bare majority.
+const STEPS_FOR_BARE_MAJORITIES: u64 = STEPS_PER_BATCH / 2;
 /// The most steps that are slowed down, one after the other, in the run of one world.
 const SLOW_STEPS_PER_WORLD: u64 = 8;
 /// The steps that take about as long as drawing a world.
@@ -42,7 +46,8 @@ pub(crate) struct Batch<'a> {
 impl Batch<'_> {
     /// Fails if fencepost itself does. For a real system, a batch is one run. An interrupted batch keeps its finished runs.
     pub fn run(mut self, first_world: u64) -> Result<Tally, String> {
-        match self.run_worlds(first_world).and_then(|()| self.run_slow_steps(first_world)) {
+        let parts = [Batch::run_worlds, Batch::run_slow_steps, Batch::run_bare_majorities];
+        match parts.into_iter().try_for_each(|part| part(&mut self, first_world)) {
             Err(message) if message != INTERRUPTED => Err(message),
             _ => Ok(self.tally),
         }
@@ -79,7 +84,8 @@ impl Batch<'_> {
     /// Records runs without a fault, and repeats each with one of its steps slow.
     fn run_slow_steps(&mut self, first: u64) -> Result<(), String> {
         let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
-        let steps = if subject.is_service() { STEPS_FOR_SLOW_STEPS_OF_SERVICE } else { STEPS_FOR_SLOW_STEPS };
+        let steps =
+            if subject.has_opaque_client() { STEPS_FOR_SLOW_STEPS_OF_SERVICE } else { STEPS_FOR_SLOW_STEPS };
         let (end, mut number) = (self.tally.steps + steps, FIRST_SLOW_STEP + first);
         let is_over = |tally: &Tally| subject.is_real() || tally.is_final || tally.steps >= end;
         while !is_over(&self.tally) {
@@ -98,6 +104,22 @@ impl Batch<'_> {
                     break;
                 }
             }
+            number += 1;
+        }
+        Ok(())
+    }
+
+    /// Runs each such world once, because a further seed would repeat its turns.
+    fn run_bare_majorities(&mut self, first: u64) -> Result<(), String> {
+        let Verifier { catalogue, subject, runtime, .. } = *self.verifier;
+        let (end, mut number) = (self.tally.steps + STEPS_FOR_BARE_MAJORITIES, FIRST_BARE_MAJORITY + first);
+        while subject.has_opaque_client() && !self.tally.is_final && self.tally.steps < end {
+            let world = self.verifier.world(number)?;
+            let target = SearchTarget::new(catalogue, &world.scenario, &subject.variant.name, runtime);
+            let target = target.map_err(|refused| refused.to_string())?;
+            self.tally.coverage.worlds += 1;
+            self.tally.steps += STEPS_TO_DRAW;
+            self.run_plan(&world, &target, Arc::new(world.plan(subject, target.claims(), 0)))?;
             number += 1;
         }
         Ok(())

@@ -4,6 +4,7 @@ use crate::cause::{FaultFamily, FindingCause, is_liveness, symptom_in};
 use crate::finding_name::finding_name;
 use crate::tally::{Example, Tally};
 use crate::verifier::Verifier;
+use crate::world::WorldKind;
 use fencepost_explore::{ScenarioDraft, ShrinkGoal, Shrunk, ViolationSignature, harm_rank, shrink_only};
 
 use fencepost_model::{Budget, Evidence, Plan, Span, StopFlag, Verdict, Violation};
@@ -130,6 +131,9 @@ impl Verifier<'_> {
         attempts: u64,
         stop: &StopFlag,
     ) -> Result<Option<BrokenPromise>, String> {
+        let is_usual = example.signature.standing == StandingKind::NotClaimed;
+        let is_stated = is_usual || self.subject.variant.is_planted();
+        let example = &if is_stated { example.clone().with_promise() } else { example.clone() };
         let (Example { plan, signature, .. }, name) = (example, &self.subject.variant.name);
         let (world, mut scenario, property) =
             (self.world(example.world)?, self.alone(example.world)?, signature.property);
@@ -137,11 +141,8 @@ impl Verifier<'_> {
         let budget = if example.result.steps > plan.budget.steps { plan.budget } else { Budget::default() };
         let plan = &Plan { budget, ..(**plan).clone() };
         // A mended lock may still break anything outside its claims, because the world is harsh.
-        let mut tolerated = self.catalogue.properties();
-        let is_claimed = signature.standing == StandingKind::Inside;
-        let fails_by_itself = is_claimed && !self.subject.variant.is_planted();
-        tolerated.retain(|other| fails_by_itself || *other != property);
-        scenario.expect.may_break.insert(name.clone(), tolerated);
+        scenario.expect.may_break.insert(name.clone(), self.catalogue.properties());
+        scenario.expect.promised.extend(is_stated.then_some(property));
         scenario.follows.clone_from(&self.subject.origin);
         let is_visible = self.keeps_harm_visible(example);
         let still_tells = |plan: &Plan, run: &RunResult| {
@@ -149,7 +150,8 @@ impl Verifier<'_> {
                 self.subject.is_to_blame(property, &it.standing, world.is_tame(run))
                     && finding_name(self.subject, property, it, plan, run) == example.name
             };
-            signature.violation(run).is_some_and(is_same) && is_visible(run)
+            let is_still_tame = !is_usual || world.is_tame(run) == world.is_tame(&example.result);
+            signature.violation(run).is_some_and(is_same) && is_visible(run) && is_still_tame
         };
         let is_out_of_time = self.subject.is_real() && stop.is_raised();
         let shrunk = match (example.result.steps <= MAX_SHRUNK_STEPS && !is_out_of_time).then(|| {
@@ -193,6 +195,7 @@ impl Verifier<'_> {
         let properties = run.result.judgement.properties.iter().map(|report| report.property);
         // Each finding about a real system has a name of its own.
         let also = properties
+            .filter(|other| world.kind != WorldKind::BareMajority || !is_liveness(other))
             .filter(|other| *other != property && !self.subject.is_real() && blamed(other).is_some())
             .collect();
         let cause = FindingCause {

@@ -1,6 +1,6 @@
 //! Sorts the verdicts of one run into broken promises, limits of the lock, and open questions.
 
-use crate::cause::is_flood;
+use crate::cause::{is_flood, is_liveness};
 use crate::coverage::Excess;
 use crate::finding_name::{finding_name, is_covered, slows_all_runs};
 use crate::limit_cause::LimitCause;
@@ -51,11 +51,7 @@ impl FinishedRun<'_> {
         tally.coverage.cut_short += u64::from(self.is_cut_short || is_abandoned);
         tally.coverage.simulated_millis += self.result.ended_at.since(Instant::START).as_millis();
         tally.steps += if self.subject.is_real() { 0 } else { self.result.steps };
-        self.result
-            .judgement
-            .properties
-            .iter()
-            .try_for_each(|it| self.add_verdict(it.property, &it.verdict, tally))?;
+        self.reports().try_for_each(|it| self.add_verdict(it.property, &it.verdict, tally))?;
         let (at_stake, inside) = (self.promises_at_stake(), &mut tally.coverage.inside);
         // These promises count in any run, so they say nothing about this one.
         let could_blame =
@@ -66,6 +62,12 @@ impl FinishedRun<'_> {
             inside.faults.extend(self.fault_kinds());
         }
         Ok(could_blame)
+    }
+
+    /// The verdicts that count in this world.
+    fn reports(&self) -> impl Iterator<Item = &PropertyReport> {
+        let all = self.result.judgement.properties.iter();
+        all.filter(|it| self.world.kind != WorldKind::BareMajority || !is_liveness(it.property))
     }
 
     /// The promises that were judged, whose assumptions the faults have kept, and of which no violation was excused.
@@ -93,7 +95,7 @@ impl FinishedRun<'_> {
             },
             _ => false,
         };
-        result.judgement.properties.iter().filter(is_at_stake).map(|report| report.property).collect()
+        self.reports().filter(is_at_stake).map(|report| report.property).collect()
     }
 
     fn add_verdict(

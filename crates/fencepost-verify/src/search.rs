@@ -85,7 +85,7 @@ impl Verifier<'_> {
                 DEFAULT_LIBRARY_BATCHES
             }
             LockKind::Real => DEFAULT_REAL_BATCHES,
-            LockKind::TokioService => DEFAULT_TOKIO_BATCHES,
+            kind if kind.is_on_tokio() => DEFAULT_TOKIO_BATCHES,
             _ => DEFAULT_BATCHES,
         };
         let (effort, routines) = (limits.effort?.0, self.routines().map_or(0, <[_]>::len) as f64);

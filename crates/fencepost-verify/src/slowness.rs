@@ -15,6 +15,7 @@ use fencepost_sweep::run_guarded;
 const FAST: Span = Span::from_micros(100);
 /// The parts that can be slow, in the order of [`World::calm`].
 const PARTS: [&str; 2] = ["the network", "the disks"];
+pub(crate) const NETWORK: usize = 0;
 
 impl Verifier<'_> {
     /// Runs a plan, and puts what its slow network or disks explain outside the claims.
@@ -40,9 +41,7 @@ impl Verifier<'_> {
         for (part, times) in [&plan.network.latency, &plan.disk.sync].into_iter().enumerate() {
             // Rare slow messages do not count, because a retry gets past them.
             let usual = times.quantile(u64::MAX / 4 * 3);
-            if let Some(limit) =
-                self.slowest[part].get_or_init(|| self.find_slowest(part)).clone()?.filter(|it| usual > *it)
-            {
+            if let Some(limit) = self.slowest_of(part)?.filter(|it| usual > *it) {
                 let (measured, limit) = (Quantity::Span(usual), Quantity::Span(limit));
                 return Ok(Some(Exceeded {
                     assumption: Assumption::TimelyAnswers,
@@ -53,6 +52,10 @@ impl Verifier<'_> {
             }
         }
         Ok(None)
+    }
+
+    pub(crate) fn slowest_of(&self, part: usize) -> Result<Option<Span>, String> {
+        self.slowest[part].get_or_init(|| self.find_slowest(part)).clone()
     }
 
     /// The longest time of one part with which a lone client gets the lock, to 2 %. `None` if it always does, or never.

@@ -155,6 +155,18 @@ impl Subject {
         self.variant.kind.is_service()
     }
 
+    pub(crate) fn has_opaque_client(&self) -> bool {
+        self.variant.kind.has_opaque_client()
+    }
+
+    /// Whether one client process can be tested with several owners.
+    pub(crate) fn serves_several_owners(&self) -> bool {
+        match self.variant.kind {
+            LockKind::Real => self.client.offers(Offer::Owners),
+            kind => kind != LockKind::TokioClient,
+        }
+    }
+
     /// Whether one of several servers leads, and a fault can be aimed at it.
     pub(crate) fn has_leader(&self) -> bool {
         let elects = self.variant.descriptor.roles.iter().any(|(role, _)| *role == "leader");

@@ -6,8 +6,9 @@ use crate::finding_name::is_covered;
 use crate::limit_cause::{ExampleRank, LimitCause};
 use fencepost_explore::ViolationSignature;
 use fencepost_model::property_name::{COMPLETE, WELL_BEHAVED, is_operation_property};
-use fencepost_model::{Assumption, Plan, Roster, UnclearReason, Violation};
+use fencepost_model::{Assumption, Plan, Roster, Standing, UnclearReason, Verdict, Violation};
 use fencepost_sim::RunResult;
+use fencepost_sweep::StandingKind;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
@@ -42,6 +43,22 @@ pub(crate) struct Example {
     pub name: String,
     /// The result, without a history unless the system is real.
     pub result: RunResult,
+}
+
+impl Example {
+    /// The same run with a plan that states the broken promise, so that every command blames the lock for it.
+    pub fn with_promise(mut self) -> Example {
+        let property = self.signature.property;
+        Arc::make_mut(&mut self.plan).promised = vec![property.to_owned()];
+        self.signature.standing = StandingKind::Inside;
+        for report in self.result.judgement.properties.iter_mut().filter(|it| it.property == property) {
+            let Verdict::Violated(violations) = &mut report.verdict else { continue };
+            for violation in violations.iter_mut().filter(|it| it.standing == Standing::NotClaimed) {
+                violation.standing = Standing::Inside;
+            }
+        }
+        self
+    }
 }
 
 impl Tally {

@@ -1,7 +1,10 @@
 //! The things that every step of a verification needs.
 
+use crate::slowness::NETWORK;
 use crate::subject::Subject;
-use crate::world::{self, FIRST_ROUTINE, FIRST_SLOW_STEP, REHEARSAL, Rehearsal, Routine, World};
+use crate::world::{
+    self, FIRST_BARE_MAJORITY, FIRST_ROUTINE, FIRST_SLOW_STEP, REHEARSAL, Rehearsal, Routine, World,
+};
 use fencepost_model::{Plan, Span};
 use fencepost_scenario::{SCENARIO_FORMAT, Scenario, Vocabulary, parse};
 use fencepost_sim::Runtime;
@@ -49,6 +52,7 @@ impl<'a> Verifier<'a> {
             Some((routine, round)) => format!("{}-{round}", routine.name),
             None if world == REHEARSAL => "rehearsal".to_owned(),
             None if world >= FIRST_SLOW_STEP => format!("slow-step-{}", world - FIRST_SLOW_STEP),
+            None if world >= FIRST_BARE_MAJORITY => format!("bare-majority-{}", world - FIRST_BARE_MAJORITY),
             None => format!("world-{world}"),
         })
     }
@@ -97,11 +101,12 @@ impl<'a> Verifier<'a> {
         let rehearse = || {
             let mut plan = self.first_plan(REHEARSAL)?;
             plan.budget.steps = REHEARSAL_STEPS;
-            Ok(Rehearsal::of(
-                self.subject,
-                plan.length,
-                &run_guarded(self.catalogue, &plan, self.runtime, true)?,
-            ))
+            let run = run_guarded(self.catalogue, &plan, self.runtime, true)?;
+            let mut learned = Rehearsal::of(self.subject, plan.length, &run);
+            if self.subject.has_opaque_client() {
+                learned.slowest_latency = self.slowest_of(NETWORK)?;
+            }
+            Ok(learned)
         };
         self.rehearsal.get_or_init(rehearse).as_ref().map_err(String::clone)
     }

@@ -10,20 +10,23 @@ use fencepost_model::{Alternative, Assumption, Bound, Claim, ClaimContext, Span}
 
 /// Returns Redlock's claims. It issues no fencing tokens, so a gate that checks them does not help.
 pub(super) fn claims(context: &ClaimContext<'_>) -> Vec<Claim> {
-    let settings = context.settings.parse_cached(RedlockSettings::of);
+    claims_with(&context.settings.parse_cached(RedlockSettings::of), context)
+}
+
+pub(super) fn claims_with(settings: &RedlockSettings, context: &ClaimContext<'_>) -> Vec<Claim> {
     // Claim that owners stop in time only if they have a deadline. Without one, an owner may learn
     // arbitrarily late that it has lost the lock.
     let way = settings
         .has_deadline()
-        .then(|| StopsInTime { assumptions: belief_assumptions(&settings), delay: settings.reserve });
+        .then(|| StopsInTime { assumptions: belief_assumptions(settings), delay: settings.reserve });
     // Truthful replies depend on the clocks. If the owner underestimates how long its acquire took, it
     // may report a grant although the first node's key expired before the last node voted. A late grant does the same.
-    let truthful = [clock_assumptions(&settings).to_vec(), replica_assumptions(&settings)].concat();
-    let mut claims = vec![claim(EXCLUSIVE_GRANT, grant_assumptions(&settings))];
+    let truthful = [clock_assumptions(settings).to_vec(), replica_assumptions(settings)].concat();
+    let mut claims = vec![claim(EXCLUSIVE_GRANT, grant_assumptions(settings))];
     claims.extend(owner_claims_with(Tokens::None, way.as_slice(), context));
     claims.push(claim(OWNERSHIP, own_releases(settings.owner_check)));
     claims.extend((settings.owner_check && !settings.late_grant).then(|| claim(TRUTHFUL, truthful)));
-    claims.extend([always(WELL_BEHAVED), claim(PROGRESS, progress_assumptions(&settings))]);
+    claims.extend([always(WELL_BEHAVED), claim(PROGRESS, progress_assumptions(settings))]);
     claims.extend(settings.late_grant.then(|| not_claimed(USABLE_LEASE)));
     claims
 }

@@ -46,15 +46,21 @@ pub fn shipped() -> SystemParts {
     }
 }
 
-fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
+/// One of the independent servers.
+#[doc(hidden)]
+pub fn node(plan: &Plan) -> KvServer {
     let settings = RedlockSettings::of_plan(plan);
     let defects =
         KvDefects { keeps_torn_tail: settings.has(RedlockDefect::TornTailKept), ..KvDefects::default() };
     let node = KvServer::new(settings.persistence.of_server(), settings.eviction).with_defects(defects);
-    let node = match settings.silence() {
+    match settings.silence() {
         Some(silence) => node.with_delayed_restarts(silence),
         None => node,
-    };
+    }
+}
+
+fn server(plan: &Plan, index: usize) -> Box<dyn Server> {
+    let node = node(plan);
     let Some(replication) = topology::replication(&plan.variant.settings) else { return Box::new(node) };
     let nodes = topology::nodes(plan);
     let size = nodes[0].len();
@@ -87,7 +93,9 @@ fn lock<P, L: Lock>(
     settings.with_renewal(client.env.clone(), lock)
 }
 
-fn projection(plan: &Plan, roster: &Roster, keys: Keys) -> Box<dyn Projection> {
+/// Reads the grants from the keys of the servers.
+#[doc(hidden)]
+pub fn projection(plan: &Plan, roster: &Roster, keys: Keys) -> Box<dyn Projection> {
     if RedlockSettings::of_plan(plan).replicas > 0 {
         return Box::new(ReplicatedProjection::new(topology::nodes(plan), roster, keys));
     }

@@ -52,6 +52,6 @@ pub(crate) use {failover_client::LOOKUP_INTERVAL, server::KvDefects};
 #[cfg(feature = "simulator")]
 pub use {
     keyspace::{KeyState, Keyspace},
-    server::KvServer,
+    server::{KvServer, RespOutput},
     sim_port::{SimKeyValue, SimSubscription},
 };

@@ -24,9 +24,7 @@ impl KvServer {
         }
         self.keys.take_over(&effect.changed, effect.entries, now.as_millis());
         if effect.changed.is_empty() {
-            for key in keys_of_script(words) {
-                self.keys.untouched(&name(key), Answer::Nil);
-            }
+            self.keys.note_untouched(words);
         }
         answer(effect.reply)
     }
@@ -44,15 +42,27 @@ fn name(key: &[u8]) -> Arc<str> {
 }
 
 impl Keyspace {
+    /// Notes that a script has left its keys as they were.
+    pub(super) fn note_untouched(&mut self, words: &[Vec<u8>]) {
+        for key in keys_of_script(words) {
+            self.untouched(&name(key), Answer::Nil);
+        }
+    }
+
     /// All keys in the form in which Redis stores them.
-    fn entries(&self) -> BTreeMap<Vec<u8>, DatabaseEntry> {
+    pub(super) fn entries(&self) -> BTreeMap<Vec<u8>, DatabaseEntry> {
         let entry = |row: &KeyState| DatabaseEntry { value: row.redis_value(), expires_at: row.expires_at };
         self.rows().iter().map(|(key, row)| (key.as_bytes().to_vec(), entry(row))).collect()
     }
 
     /// Copies the keys that a Redis command changed from the interpreter's `entries` into this keyspace.
     /// Counters are copied first, so that a fencing token is reported before its grant.
-    fn take_over(&mut self, changed: &[Vec<u8>], mut entries: BTreeMap<Vec<u8>, DatabaseEntry>, now: i64) {
+    pub(super) fn take_over(
+        &mut self,
+        changed: &[Vec<u8>],
+        mut entries: BTreeMap<Vec<u8>, DatabaseEntry>,
+        now: i64,
+    ) {
         let mut rows: Vec<(Arc<str>, Option<KeyState>)> = Vec::new();
         for key in changed {
             let key_name = name(key);

@@ -1,6 +1,9 @@
 //! The simulated key-value server.
 
+mod connections;
 mod operations;
+
+pub use connections::RespOutput;
 
 use super::failover::FailoverMessage;
 use super::keyspace::{KeyState, Keyspace};
@@ -33,11 +36,15 @@ const CYCLE_TIMER: u32 = 0;
 const SYNC_TIMER: u32 = 1;
 const SILENCE_TIMER: u32 = 2;
 const PAUSE_TIMER: u32 = 4;
+const UNBLOCK_TIMER: u32 = 5;
 
 enum Input {
     Command(ReplyTo, Box<Command>, Option<RequiredCopies>),
     Listening(ReplyTo, SubscriptionRequest),
     ExpireCycle,
+    /// The time-out of a connection's blocked command may have passed.
+    Unblock,
+    HangUp(ConnectionId),
     Evict,
     /// An operator deletes the locks, and perhaps the counters of their tokens.
     Delete {
@@ -86,6 +93,8 @@ pub struct KvServer {
     pub(super) subscriptions: Subscriptions,
     /// Runs arbitrary Redis commands and Lua scripts.
     pub(super) redis_commands: RedisCommands,
+    /// `None` unless clients speak the protocol of Redis.
+    connections: Option<Box<connections::Connections>>,
     /// Answers that are sent at the end of this turn of the event loop.
     pub(super) answers: Vec<(ReplyTo, Answer)>,
     records: Vec<u8>,
@@ -124,6 +133,7 @@ impl KvServer {
             waits_if_alone: true,
             subscriptions: Subscriptions::default(),
             redis_commands: RedisCommands::default(),
+            connections: None,
             answers: Vec::new(),
             records: Vec::new(),
             changed: Vec::new(),
@@ -184,6 +194,9 @@ impl KvServer {
     fn carry_out(&mut self, world: &mut ServerContext<'_>, input: Input) {
         match input {
             Input::Command(from, command, copies) => {
+                if let (Some(_), Command::Redis(words)) = (&self.connections, &*command) {
+                    return self.execute_for_connection(world, from, words);
+                }
                 let answer = self.execute(world, from, &command, copies);
                 return self.answers.extend(answer);
             }
@@ -196,6 +209,8 @@ impl KvServer {
                     self.keys.expire_some(world.wall().as_millis());
                 }
             }
+            Input::Unblock => self.unblock(world),
+            Input::HangUp(connection) => self.forget_connection(connection),
             Input::Replicate(event) => self.replicate(world, event),
             // A replica evicts only what its primary evicts (`replica-ignore-maxmemory yes`).
             Input::Evict if self.is_replica() => {}
@@ -317,6 +332,9 @@ impl KvServer {
     fn answer(&mut self, world: &mut ServerContext<'_>) {
         for (to, answer) in self.answers.drain(..) {
             reply(world, &to, answer);
+        }
+        if let Some(connections) = &mut self.connections {
+            connections.flush(world);
         }
         if let Some(replication) = &mut self.replication {
             replication.flush(world);
@@ -467,6 +485,7 @@ impl Server for KvServer {
         match timer {
             CYCLE_TIMER => self.take(world, Input::ExpireCycle),
             PAUSE_TIMER => self.check_pause(world),
+            UNBLOCK_TIMER => self.take(world, Input::Unblock),
             SILENCE_TIMER => self.is_silent = false,
             SYNC_TIMER if self.sync_runs => {
                 self.sync_armed = false;
@@ -491,9 +510,7 @@ impl Server for KvServer {
         while let Some(input) = self.inputs.pop_front() {
             match &input {
                 Input::Command(from, ..) | Input::Listening(from, _) => world.on_behalf_of(from),
-                Input::ExpireCycle | Input::Evict | Input::Delete { .. } | Input::Replicate(_) => {
-                    world.by_itself()
-                }
+                _ => world.by_itself(),
             }
             self.carry_out(world, input);
         }
@@ -557,6 +574,7 @@ impl Server for KvServer {
         }
         self.subscriptions.forget();
         self.redis_commands = RedisCommands::default();
+        self.connections = None;
         self.answers.clear();
         self.inputs.clear();
         self.pause = None;

@@ -7,7 +7,7 @@ use rand::{RngExt, SeedableRng};
 use std::io;
 use std::net::SocketAddr;
 use std::time::Duration;
-use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::io::{AsyncRead, AsyncReadExt, AsyncWrite, AsyncWriteExt};
 use tokio::time::{Instant, sleep, sleep_until};
 
 /// The virtual time between two calls, in which all packets arrive.
@@ -44,7 +44,7 @@ fn draw_calls(seed: u64) -> Vec<(usize, Call)> {
     calls
 }
 
-async fn make((end, call): (usize, Call), slot: &mut Option<TcpStream>) -> String {
+async fn make((end, call): (usize, Call), slot: &mut Option<impl AsyncRead + AsyncWrite + Unpin>) -> String {
     let (stream, mut bytes) = (slot.as_mut().unwrap(), [0; 16]);
     let result = match call {
         Call::Write(size) => shown(stream.write(&b"abcdefgh"[..size]).await),
@@ -70,12 +70,23 @@ async fn on_one_machine(seed: u64, pause: Duration) -> io::Result<Vec<String>> {
     Ok(seen)
 }
 
-async fn on_two_machines(seed: u64, cluster: Cluster, index: usize) -> io::Result<()> {
-    let began = Instant::now();
-    let mut end = Some(match index {
-        0 => TcpListener::bind(cluster.servers[0]).await?.accept().await?.0,
-        _ => TcpStream::connect(cluster.servers[0]).await?,
-    });
+/// With `is_plain`, the caller uses tokio's own stream, as a library does.
+async fn on_two_machines(seed: u64, cluster: Cluster, index: usize, is_plain: bool) -> io::Result<()> {
+    let (began, address) = (Instant::now(), cluster.servers[0]);
+    match index {
+        0 => take_turns(seed, began, index, TcpListener::bind(address).await?.accept().await?.0).await,
+        _ if is_plain => take_turns(seed, began, index, tokio::net::TcpStream::connect(address).await?).await,
+        _ => take_turns(seed, began, index, TcpStream::connect(address).await?).await,
+    }
+}
+
+async fn take_turns(
+    seed: u64,
+    began: Instant,
+    index: usize,
+    end: impl AsyncRead + AsyncWrite + Unpin,
+) -> io::Result<()> {
+    let mut end = Some(end);
     for (turn, call) in (1..).zip(draw_calls(seed)).filter(|(_, call)| call.0 == index) {
         sleep_until(began + PAUSE * turn).await;
         log(vec![make(call, &mut end).await]);
@@ -96,10 +107,25 @@ async fn connections_behave_as_on_linux() {
             ));
         }
         compare(&real, server(move || async move { on_one_machine(seed, PAUSE).await.map(log) }), seed);
-        compare(&real, servers(move |cluster, index| on_two_machines(seed, cluster, index)), seed);
+        for is_plain in [false, true] {
+            compare(
+                &real,
+                servers(move |cluster, index| on_two_machines(seed, cluster, index, is_plain)),
+                seed,
+            );
+        }
         all.extend(real);
     }
     assert_reached(&all, &["ConnectionReset", "BrokenPipe", "Ok([])"]);
+}
+
+/// Takes the stream out of tokio and puts it back, as the crate `redis` does to set its options.
+fn use_options(stream: tokio::net::TcpStream) -> io::Result<[bool; 3]> {
+    let (peer, before) = (stream.peer_addr()?, stream.nodelay()?);
+    let plain = stream.into_std()?;
+    plain.set_nodelay(true)?;
+    let stream = tokio::net::TcpStream::from_std(plain)?;
+    Ok([before, stream.nodelay()?, stream.peer_addr()? == peer && stream.local_addr()? != peer])
 }
 
 async fn use_addresses_and_halves(closed: SocketAddr) -> io::Result<Vec<String>> {
@@ -111,6 +137,8 @@ async fn use_addresses_and_halves(closed: SocketAddr) -> io::Result<Vec<String>>
     Ok(vec![
         shown(Ok(peer == address)),
         shown(TcpStream::connect(closed).await.map(drop)),
+        shown(tokio::net::TcpStream::connect(closed).await.map(drop)),
+        shown(use_options(tokio::net::TcpStream::connect(address).await?)),
         shown(TcpListener::bind(address).await.map(drop)),
         shown(accepted.read_u8().await),
         shown(accepted.write_u8(7).await),

@@ -4,14 +4,12 @@ use super::attempts::Attempts;
 use super::numbers::{is_empty, simpler_times, step_of, times_of};
 use super::scenario_draft::ScenarioDraft;
 use crate::search::names_any_client;
-use fencepost_model::{FaultParameter, Instant, Placement, Plan, PlannedFault, Span, Target};
+use fencepost_model::{Fault, FaultParameter, Instant, Placement, Plan, PlannedFault, Span, Split, Target};
 use fencepost_sim::{FaultOutcome, RunResult};
 use toml::Value;
 
 /// The maximum number of rounds through all passes. One pass may enable further steps in the others.
 const MAX_ROUNDS: usize = 8;
-/// The steps for removing faults once all others are used up.
-const STEPS_FOR_FAULTS: u64 = 1_000_000;
 
 /// Derives smaller scenarios from a draft, smallest first.
 type Pass = fn(&ScenarioDraft, &LastRun<'_>) -> Vec<ScenarioDraft>;
@@ -22,6 +20,7 @@ const PASSES: &[Pass] = &[
     without_idle_faults,
     fewer_faults,
     named_targets,
+    two_sides,
     fewer_clients,
     fewer_owners,
     fewer_operations,
@@ -57,13 +56,13 @@ pub(super) fn smallest(
             break;
         }
     }
-    // The last steps may have made a fault needless.
-    if attempts.steps_left == Some(0) {
-        attempts.steps_left = Some(STEPS_FOR_FAULTS);
-        exhaust(without_idle_faults, &mut draft, &mut run, attempts);
-        exhaust(fewer_faults, &mut draft, &mut run, attempts);
-        attempts.steps_left = Some(0);
+    // The last steps may have made a fault needless, so this is never cut short for its steps.
+    let steps_left = attempts.steps_left;
+    attempts.steps_left = steps_left.map(|_| u64::MAX);
+    for pass in [named_targets, two_sides, without_idle_faults, fewer_faults] {
+        exhaust(pass, &mut draft, &mut run, attempts);
     }
+    attempts.steps_left = steps_left;
     (draft, run)
 }
 
@@ -129,6 +128,29 @@ fn named_targets(draft: &ScenarioDraft, last: &LastRun<'_>) -> Vec<ScenarioDraft
         }
     }
     named
+}
+
+/// Removes the machines on one side of a partition from its other side.
+fn two_sides(draft: &ScenarioDraft, _last: &LastRun<'_>) -> Vec<ScenarioDraft> {
+    let mut clearer = Vec::new();
+    for (index, fault) in draft.faults.iter().enumerate() {
+        let Fault::Partition { who, split: Split::Between(peers), direction, hold } = &fault.what else {
+            continue;
+        };
+        let others = Vec::from_iter(peers.members().iter().filter(|it| !who.members().contains(it)).cloned());
+        let other_side = match &others[..] {
+            _ if others.len() == peers.members().len() => continue,
+            [] => continue,
+            [only] => only.clone(),
+            _ => Target::Group(others),
+        };
+        let mut draft = draft.clone();
+        let split = Split::Between(other_side);
+        draft.faults[index].what =
+            Fault::Partition { who: who.clone(), split, direction: *direction, hold: *hold };
+        clearer.push(draft);
+    }
+    clearer
 }
 
 /// Removes clients, together with the faults that name them.

@@ -31,7 +31,9 @@ pub(super) struct SmallestRun<'a> {
 impl SmallestRun<'_> {
     /// Chooses the expectations. `properties` lists all properties, in the order in which they are written.
     pub fn regression(&self, properties: &[&'static str]) -> Regression {
-        let (required, candidates) = self.for_planted_bug().unwrap_or_else(|| self.for_any_fix());
+        let is_planted = self.scenario.expect.excuses_planted(self.variant, self.kept[0].property);
+        let of_planted_bug = self.for_planted_bug().filter(|_| is_planted);
+        let (required, candidates) = of_planted_bug.unwrap_or_else(|| self.for_any_fix());
         let is_tolerated = |property: &&str| {
             candidates.contains(property)
                 && !required.contains(property)
@@ -56,7 +58,8 @@ impl SmallestRun<'_> {
     fn for_any_fix(&self) -> (Vec<&'static str>, Vec<&'static str>) {
         let (expect, name, first) = (&self.scenario.expect, &self.variant.name, &self.kept[0]);
         // A violation inside the claims fails every file, so it needs no entry in `[expect]`.
-        let fails_anyway = first.standing == StandingKind::Inside && !self.variant.is_planted();
+        let fails_anyway =
+            first.standing == StandingKind::Inside && !expect.excuses_planted(self.variant, first.property);
         let is_fixed = |twin: &&Verdicts| match fails_anyway {
             true => !twin.inside.contains(&first.property),
             false => !twin.broken.contains(&first.property),

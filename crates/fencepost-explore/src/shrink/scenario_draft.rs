@@ -42,6 +42,7 @@ pub struct ScenarioDraft {
     pub(super) commit: Commit,
     pub(super) provider: Option<Gate>,
     pub(super) faults: Vec<PlannedFault>,
+    pub(super) promised: Vec<String>,
 }
 
 impl ScenarioDraft {
@@ -113,6 +114,7 @@ impl ScenarioDraft {
             commit: plan.workload.commit,
             provider: plan.workload.provider,
             faults: plan.faults.iter().filter(|fault| !fault.what.lacks_target()).cloned().collect(),
+            promised: plan.promised.clone(),
         }
     }
 
@@ -143,7 +145,8 @@ impl ScenarioDraft {
     pub(super) fn regression_text(&self, regression: &Regression) -> String {
         let mut text = self.text(&[]);
         if !regression.required.is_empty() {
-            let _ = writeln!(text, "\n[expect]\nalways = {}", Value::from(regression.required.clone()));
+            text.extend(self.promised.is_empty().then_some("\n[expect]\n"));
+            let _ = writeln!(text, "always = {}", Value::from(regression.required.clone()));
         }
         if !regression.tolerated.is_empty() {
             text += "\n# These may still break after the fix, unless the lock promises to prevent it.\n";
@@ -184,6 +187,9 @@ impl ScenarioDraft {
         text.extend(self.follows.is_none().then(|| self.variant_table()));
         for fault in &self.faults {
             let _ = write!(text, "\n[[fault]]\n{}", write_fault(fault));
+        }
+        if !self.promised.is_empty() {
+            let _ = writeln!(text, "\n[expect]\npromised = {}", Value::from(self.promised.clone()));
         }
         if !broken.is_empty() {
             let _ = writeln!(

@@ -5,20 +5,24 @@ use super::machine::{Call, Machine};
 use super::parking::{HOST, NEWEST_EVENT_FILE, SLEEP};
 use libc::{addrinfo, c_char, c_int, c_uint, c_void, epoll_event};
 
-const REAL_SOCKET: &str =
-    "the lock tried to open a real socket; use `fencepost_io::net` in place of `tokio::net` or `std::net`";
-const REAL_NAME: &str = "the lock tried to look up a host name; use the addresses in `Cluster::servers`";
+const REAL_NAME: &str =
+    "the lock tried to look up a host name; use the addresses in `Cluster::servers` or `RedisServers::urls`";
 
-/// Returns at once, and tells the host how long tokio wanted to sleep. That is the only way to learn its next timer.
+/// Returns at once, with the next event of a simulated socket. Without one, it tells the host how long tokio wanted to
+/// sleep. That is the only way to learn its next timer.
 #[unsafe(no_mangle)]
 unsafe extern "C" fn epoll_wait(set: c_int, events: *mut epoll_event, most: c_int, millis: c_int) -> c_int {
     if !Machine::is_entered() {
         // SAFETY: the arguments are those of the caller.
         return unsafe { libc::epoll_pwait(set, events, most, millis, std::ptr::null()) };
     }
-    SLEEP.set(millis);
+    let event = Machine::next_socket_event();
+    SLEEP.set(if event.is_some() { 0 } else { millis });
     HOST.with_borrow(|host| host.iter().for_each(std::task::Waker::wake_by_ref));
-    0
+    let Some(event) = event else { return 0 };
+    // SAFETY: the caller has room for at least one event.
+    unsafe { events.write_unaligned(event) };
+    1
 }
 
 #[unsafe(no_mangle)]
@@ -27,16 +31,6 @@ extern "C" fn eventfd(value: c_uint, flags: c_int) -> c_int {
     let file = unsafe { libc::syscall(libc::SYS_eventfd2, value, flags) as c_int };
     NEWEST_EVENT_FILE.set(Some(file));
     file
-}
-
-#[unsafe(no_mangle)]
-extern "C" fn socket(domain: c_int, kind: c_int, protocol: c_int) -> c_int {
-    // SAFETY: the call has no pointers.
-    if refuse(REAL_SOCKET) {
-        -1
-    } else {
-        unsafe { libc::syscall(libc::SYS_socket, domain, kind, protocol) as c_int }
-    }
 }
 
 #[unsafe(no_mangle)]

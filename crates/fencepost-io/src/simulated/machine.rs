@@ -1,6 +1,8 @@
 //! The simulated machine as tasks see it. They must be `Send`, so they queue their calls instead of touching the world.
 
 use super::disk::{Disk, SyncRequest};
+#[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+use super::raw_socket::RawSockets;
 use super::socket::{Route, Stream};
 use fencepost_model::OpTag;
 use fencepost_sim::ServerContext;
@@ -66,6 +68,11 @@ pub(crate) struct Machine {
     calls: Mutex<Vec<Call>>,
     /// Spares the host the lock while there are none.
     has_calls: AtomicBool,
+    #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+    raw_sockets: Mutex<RawSockets>,
+    /// Spares `epoll_wait` that lock in a process that has never opened one.
+    #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+    has_raw_sockets: AtomicBool,
 }
 
 /// A guard for which a machine is the current one.
@@ -74,7 +81,17 @@ pub(super) struct Entered;
 impl Machine {
     pub(super) fn new(zero: Instant, disk: Arc<Mutex<Disk>>) -> Arc<Machine> {
         let is_harsh = disk.lock().unwrap_or_else(PoisonError::into_inner).is_harsh;
-        Arc::new(Machine { zero, is_harsh, disk, calls: Mutex::default(), has_calls: AtomicBool::new(false) })
+        Arc::new(Machine {
+            zero,
+            is_harsh,
+            disk,
+            calls: Mutex::default(),
+            has_calls: AtomicBool::new(false),
+            #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+            raw_sockets: Mutex::default(),
+            #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+            has_raw_sockets: AtomicBool::new(false),
+        })
     }
 
     /// The machine whose code is running; `None` outside a simulated run.
@@ -118,6 +135,21 @@ impl Machine {
         let (answer, answered) = oneshot::channel();
         self.call(call(answer));
         answered.await.map_err(io::Error::other)?
+    }
+}
+
+#[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+impl Machine {
+    pub(super) fn raw_sockets(&self) -> MutexGuard<'_, RawSockets> {
+        self.has_raw_sockets.store(true, Relaxed);
+        self.raw_sockets.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The next event of a socket that the running process has opened through libc.
+    pub(super) fn next_socket_event() -> Option<libc::epoll_event> {
+        CURRENT.with_borrow(|current| {
+            current.as_ref().filter(|it| it.has_raw_sockets.load(Relaxed))?.raw_sockets().next_event()
+        })
     }
 }
 

@@ -14,8 +14,15 @@ mod libc_hooks;
 mod machine;
 mod parking;
 pub(crate) mod paths;
+mod programs;
+#[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+mod raw_socket;
+#[cfg(feature = "redis")]
+pub(crate) mod redis;
 mod service;
 mod socket;
+#[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+mod socket_hooks;
 mod tcp;
 
 pub(crate) use client::name_attempt;

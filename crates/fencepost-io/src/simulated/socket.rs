@@ -129,6 +129,13 @@ impl Stream {
         connected
     }
 
+    /// Whether the peer will send nothing more.
+    #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]
+    pub(super) fn has_ended(&self) -> bool {
+        let is_end_next = self.status.unread.load(Relaxed) == 0 && !self.incoming.is_empty();
+        self.is_at_end || is_end_next || self.incoming.is_closed()
+    }
+
     pub const fn local_addr(&self) -> io::Result<SocketAddr> {
         Ok(self.addresses[0])
     }

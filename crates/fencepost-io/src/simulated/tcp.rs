@@ -14,7 +14,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use tokio::sync::mpsc::UnboundedSender;
 
 /// The label of messages that belong to no call of a client.
-const DATA: &str = "data";
+pub(super) const DATA: &str = "data";
 /// The first port that the kernel chooses by itself.
 const FIRST_FREE_PORT: u16 = 32_768;
 /// The draw that decides whether a run splits segments.
@@ -40,6 +40,24 @@ pub(super) struct Network {
     closed: RefCell<BTreeMap<(LinkId, ProcessId), u64>>,
     /// Whether some segments arrive in two parts, as in a quarter of all runs.
     splits: bool,
+    /// `None` unless the segments are read.
+    pub tap: Option<Rc<dyn Tap>>,
+}
+
+/// Sees each segment with data that leaves or arrives.
+pub(super) trait Tap {
+    /// Returns a number for the segment.
+    fn leaves(&self, world: &mut ServerContext<'_>, route: Passage, bytes: &[u8]) -> usize;
+    fn arrives(&self, world: &mut ServerContext<'_>, number: usize);
+}
+
+/// The way of a segment from the running process.
+#[derive(Clone, Copy)]
+pub(super) struct Passage {
+    pub link: LinkId,
+    #[cfg_attr(not(feature = "redis"), expect(dead_code, reason = "only the tap for Redis reads it"))]
+    pub target: ProcessId,
+    pub label: &'static str,
 }
 
 impl Network {
@@ -48,15 +66,45 @@ impl Network {
         let own = all.filter(|(_, process)| process.role != ProcessRole::Resource);
         let machines = own.map(|(id, _)| (address_of(id), id)).collect();
         let splits = plan.rules.harsh_io && plan.key.below(SPLITS, 4) == 0;
-        Network { machines, splits, opening: RefCell::default(), closed: RefCell::default() }
+        Network { machines, splits, opening: RefCell::default(), closed: RefCell::default(), tap: None }
+    }
+
+    /// The addresses of the caller and of the called, for a link that opens.
+    pub fn addresses(&self, link: LinkId) -> Option<[SocketAddr; 2]> {
+        self.opening.borrow().get(&link).copied()
+    }
+
+    /// Ends the opening of a link. If the called end does this, the caller is refused.
+    pub fn end_opening(&self, link: LinkId) {
+        self.opening.borrow_mut().remove(&link);
+    }
+
+    /// Notes that an end closes in order, after this many segments. Otherwise its peer sees a reset.
+    pub fn note_close(&self, link: LinkId, process: ProcessId, sent: u64) {
+        self.closed.borrow_mut().insert((link, process), sent);
+    }
+
+    /// `answer` is the label for whatever the receiver sends back.
+    pub fn send(&self, world: &mut ServerContext<'_>, route: Passage, bytes: Vec<u8>, answer: &'static str) {
+        let tap = self.tap.as_ref().filter(|_| !bytes.is_empty());
+        let (number, size) = (tap.map(|tap| tap.leaves(world, route, &bytes)), bytes.len());
+        world.write_sized(route.link, route.label, Box::new(Segment { bytes, answer, number }), size);
+    }
+
+    pub fn note_arrival(&self, world: &mut ServerContext<'_>, segment: &Segment) {
+        if let (Some(tap), Some(number)) = (&self.tap, segment.number) {
+            tap.arrives(world, number);
+        }
     }
 }
 
 /// The body of a message on a link.
 pub(super) struct Segment {
-    bytes: Vec<u8>,
+    pub bytes: Vec<u8>,
     /// The label for whatever the receiver sends back.
-    answer: &'static str,
+    pub answer: &'static str,
+    /// The number that the [`Tap`] gave it.
+    pub number: Option<usize>,
 }
 
 struct End {
@@ -190,9 +238,9 @@ impl Sockets {
                 let call = call.filter(|_| !bytes.is_empty());
                 let MessageLabel { ask, answer } =
                     call.unwrap_or(MessageLabel { ask: end.answer, answer: DATA });
-                let (label, size) = (if bytes.is_empty() { "shutdown" } else { ask }, bytes.len());
+                let label = if bytes.is_empty() { "shutdown" } else { ask };
                 end.sent += 1;
-                world.write_sized(link, label, Box::new(Segment { bytes, answer }), size);
+                self.network.send(world, Passage { link, target: end.peer, label }, bytes, answer);
             }
         }
     }
@@ -208,7 +256,7 @@ impl Sockets {
             }
             Route::Link(link) => {
                 if !resets {
-                    self.network.closed.borrow_mut().insert((link, self.me), end.sent);
+                    self.network.note_close(link, self.me, end.sent);
                 }
                 world.close(link);
             }
@@ -221,7 +269,7 @@ impl Sockets {
     }
 
     pub fn linked(&mut self, world: &mut ServerContext<'_>, link: LinkId, peer: ProcessId) {
-        let (addresses, route) = (self.network.opening.borrow().get(&link).copied(), Route::Link(link));
+        let (addresses, route) = (self.network.addresses(link), Route::Link(link));
         let accept = addresses.and_then(|[_, to]| self.listener(to));
         match (self.connecting.remove(&link), addresses, accept) {
             (None, Some([from, to]), Some(accept)) => {
@@ -233,15 +281,12 @@ impl Sockets {
                 world.close(link);
             }
         }
-        self.network.opening.borrow_mut().remove(&link);
+        self.network.end_opening(link);
     }
 
-    pub fn receive(
-        &mut self,
-        world: &mut ServerContext<'_>,
-        link: LinkId,
-        Segment { bytes, answer }: Segment,
-    ) {
+    pub fn receive(&mut self, world: &mut ServerContext<'_>, link: LinkId, segment: Segment) {
+        self.network.note_arrival(world, &segment);
+        let Segment { bytes, answer, .. } = segment;
         if let Some(end) = self.ends.get_mut(&Route::Link(link)) {
             end.received += 1;
             if !bytes.is_empty() {

@@ -116,7 +116,8 @@ fn expected(replayed: &Replayed, property: &str, violation: &Violation) -> &'sta
     let allows_bug = variant.is_some_and(|it| expect.allows_bug_of(it));
     let variant = &replayed.plan.case.variant;
     let tested = &replayed.plan.variant;
-    let planted = !tested.defects.is_empty() || tested.gate.is_flawed();
+    let planted =
+        (!tested.defects.is_empty() || tested.gate.is_flawed()) && !expect.promised.contains(&property);
     match (&violation.standing, planted, scenario.expect.may_violate(variant, property)) {
         (Standing::Inside, false, true) if allows_bug => "expected from a known bug of the library",
         (Standing::Inside, false, _) => "unexpected",

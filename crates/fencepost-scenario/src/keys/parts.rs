@@ -336,6 +336,12 @@ pub const EXPECT: TableSpec = TableSpec {
             "none",
             "must happen at least once for each variant",
         ),
+        key(
+            "promised",
+            Words(WordKind::Property),
+            "none",
+            "count as the lock's promises here, even if it states none or has a planted bug",
+        ),
         key("broken", WordsByVariant, "none", "must break in at least one run"),
         key("may-break", WordsByVariant, "none", "may break"),
         key(

@@ -15,6 +15,13 @@ use fencepost_model::ProcessId;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct LinkId(pub(crate) ConnectionId);
 
+impl LinkId {
+    #[doc(hidden)]
+    pub const fn connection(self) -> ConnectionId {
+        self.0
+    }
+}
+
 /// The states of the two ends of a link: that of the server that opened it, and that of its peer.
 pub(crate) struct LinkEnds {
     /// The state of each end of the connection, indexed by [`end`].

@@ -242,8 +242,15 @@ impl<'a> ServerContext<'a> {
 
     /// Answers a request. The answer is lost if the connection is gone, as on a real network.
     pub fn reply<A: Clone + 'static>(&mut self, to: &ReplyTo, answer: A) {
-        self.report_answer(to, to.0.sent.get());
+        self.report_reply(to);
         self.reply_without_effect(to, answer);
+    }
+
+    /// Tells the checkers that a request has been answered, without sending anything.
+    #[doc(hidden)]
+    #[inline(always)]
+    pub fn report_reply(&mut self, to: &ReplyTo) {
+        self.report_answer(to, to.0.sent.get());
     }
 
     #[inline(always)]

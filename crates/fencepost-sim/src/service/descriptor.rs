@@ -32,9 +32,26 @@ macro_rules! for_each_count {
 /// The machines and their majority, for one server, two servers and so on.
 const SERVERS: [(Of<Vec<MachineSpec>>, Of<usize>); 9] = for_each_count!(1 2 3 4 5 6 7 8 9);
 
+/// The parts of a data sheet for a number of servers that no setting changes. Each has the role `store`.
+#[doc(hidden)]
+pub struct FixedServers {
+    pub machines: Of<Vec<MachineSpec>>,
+    pub majority: Of<usize>,
+}
+
+impl FixedServers {
+    #[track_caller]
+    pub fn of(count: usize) -> FixedServers {
+        assert!((1..=SERVERS.len()).contains(&count), "a service has 1 to 9 servers, not {count}");
+        let (machines, majority) = SERVERS[count - 1];
+        FixedServers { machines, majority }
+    }
+}
+
 /// All that a user says about a service beside its code.
 pub(super) struct Shape {
     pub servers: usize,
+    fixed: FixedServers,
     pub has_tokens: bool,
     pub has_leader: bool,
     pub extends: bool,
@@ -44,12 +61,18 @@ pub(super) struct Shape {
 impl Shape {
     #[track_caller]
     pub fn new(servers: usize, is_on_tokio: bool) -> Shape {
-        assert!((1..=SERVERS.len()).contains(&servers), "a service has 1 to 9 servers, not {servers}");
-        Shape { servers, has_tokens: false, has_leader: false, extends: true, is_on_tokio }
+        Shape {
+            servers,
+            fixed: FixedServers::of(servers),
+            has_tokens: false,
+            has_leader: false,
+            extends: true,
+            is_on_tokio,
+        }
     }
 
     pub fn descriptor(&self) -> Descriptor {
-        let (machines, majority) = SERVERS[self.servers - 1];
+        let FixedServers { machines, majority } = self.fixed;
         let may_send_datagrams = self.servers > 1 && !self.is_on_tokio;
         Descriptor {
             name: "service",

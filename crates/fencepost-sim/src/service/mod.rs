@@ -3,6 +3,8 @@
 mod descriptor;
 mod process;
 
+pub use descriptor::FixedServers;
+
 use crate::invariant::{Invariant, ReportedState};
 use crate::world::TTL;
 use crate::{

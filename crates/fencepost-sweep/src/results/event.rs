@@ -135,9 +135,10 @@ impl Row {
         tally.sort();
         let ran_all = tally.runs == seeds.count();
         let (expect, complete) = (&scenario.expect, ran_all && seeds.cover(scenario.seeds));
-        let (planted, allows_bug) = (variant.is_planted(), expect.allows_bug_of(variant));
+        let allows_bug = expect.allows_bug_of(variant);
         let opinion = |property: &PropertyTally| {
             let may = expect.may_violate(&variant.name, property.property);
+            let planted = expect.excuses_planted(variant, property.property);
             let must = expect.must_violate(&variant.name, property.property);
             let unasked = expect.unasked_of(variant).contains(&property.property);
             PropertyResult::of(

@@ -207,9 +207,9 @@ impl StoredRow {
         self.partial = partial;
         let ran_all = !partial && self.runs == self.head.seeds.count();
         let complete = ran_all && self.head.seeds.cover(self.of.seeds);
-        let planted = !self.head.defects.is_empty();
         let expect = &self.head.expect;
         for property in &mut self.properties {
+            let planted = !self.head.defects.is_empty() && !expect.promised.contains(&property.property);
             let must = expect.broken.contains(&property.property);
             let may = must || expect.may_break.contains(&property.property);
             let unasked = expect.unasked.contains(&property.property);

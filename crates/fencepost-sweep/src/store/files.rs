@@ -197,6 +197,9 @@ pub struct StoredExpect {
     /// Properties that are newer than the scenario file, and so do not fail it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub unasked: Vec<String>,
+    /// The properties whose violation inside the claims fails a variant with a planted bug too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub promised: Vec<String>,
     /// Whether `--ask` allows every violation outside the claims. Such a violation is an answer, and no pass.
     #[serde(default, skip_serializing_if = "is_false")]
     pub ask: bool,

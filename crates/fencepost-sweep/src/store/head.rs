@@ -139,6 +139,7 @@ fn expected_of(scenario: &Scenario, variant: &Variant, judged: &[String]) -> Sto
         may_break: words(expect.may_break.get(name)),
         allowed_for_all: expect.allowed_for_all(name).iter().map(|word| (*word).to_owned()).collect(),
         unasked: expect.unasked_of(variant).iter().map(|word| (*word).to_owned()).collect(),
+        promised: expect.promised.iter().map(|word| (*word).to_owned()).collect(),
         ask: false,
         allows_bug: expect.allows_bug_of(variant),
         required_in_search: Vec::new(),

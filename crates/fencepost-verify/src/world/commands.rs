@@ -7,12 +7,12 @@ use super::dice::percent;
 use super::routine::Routine;
 use crate::subject::Subject;
 use fencepost_model::{
-    Call, ClientEvent, Distribution, Event, EventKind, Fault, Offer, OpTag, Outcome, PacketFault, Span,
-    TraceEvent,
+    Call, ClientEvent, Distribution, Event, EventKind, Fault, Offer, OpTag, Outcome, PacketFault, ProcessId,
+    Span, TraceEvent,
 };
 use fencepost_scenario::drawn::Timing;
 use fencepost_sim::RunResult;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 /// The most different messages of one kind that get a fault.
 pub(super) const MAX_PER_KIND: usize = 4;
@@ -24,6 +24,8 @@ pub(super) struct Place {
     pub client: String,
     pub kind: &'static str,
     pub nth: u32,
+    /// The number of servers that have sent or got this message and the ones before it, one each.
+    pub servers: u32,
 }
 
 impl Place {
@@ -49,8 +51,7 @@ fn turns(subject: &Subject, lease: Span, hold: u64, length: u64) -> Routine {
 /// Each message is late, lost with its connection, or later than a lease. A late command does harm once its sender has
 /// given it up, and a late reply while its receiver still waits.
 pub(super) fn routines(subject: &Subject, lease: Span, run: &RunResult) -> Vec<Routine> {
-    let mut grants = returns(run).filter(|(_, outcome)| matches!(outcome, Outcome::Granted { .. }));
-    let Some((acquire, _)) = grants.nth(1) else { return Vec::new() };
+    let Some(acquire) = second_grant(run) else { return Vec::new() };
     let places = places(run, acquire, Call::Release, MAX_PER_KIND);
     let delay = |share| PacketFault::Delay(Distribution::constant(percent(lease, share)));
     let mut all = Vec::from_iter(
@@ -72,6 +73,37 @@ pub(super) fn routines(subject: &Subject, lease: Span, run: &RunResult) -> Vec<R
         }
     }
     all
+}
+
+/// The last reply to each kind of call is late at a majority of the servers that the client asks, and at all of them.
+/// One late reply is hidden by the others.
+///
+/// The holder extends early, so that it has much of its lease left when it gives up waiting for the replies.
+pub(super) fn late_replies(subject: &Subject, lease: Span, run: &RunResult) -> Vec<Routine> {
+    let Some(acquire) = second_grant(run) else { return Vec::new() };
+    let late = PacketFault::Delay(Distribution::constant(percent(lease, 75)));
+    let replies = places(run, acquire, Call::Release, 1).into_iter().filter(|it| it.kind.ends_with("-reply"));
+    let mut all = Vec::new();
+    for place in replies.filter(|place| place.servers > 1) {
+        let routine = match place.kind {
+            "extend-reply" => {
+                turns(subject, lease, 250, 600).extending(subject.client.offers(Offer::Extend).then_some(20))
+            }
+            _ => rehearsal(subject, lease),
+        };
+        for count in BTreeSet::from([place.servers / 2 + 1, place.servers]) {
+            let each =
+                (0..count).map(|back| Place { nth: place.nth - back, client: place.client.clone(), ..place });
+            all.push(each.fold(routine.clone(), |routine, place| place.struck(routine, late.clone())));
+        }
+    }
+    all
+}
+
+/// The acquire of the second grant, which has had to wait.
+fn second_grant(run: &RunResult) -> Option<OpTag> {
+    let mut grants = returns(run).filter(|(_, outcome)| matches!(outcome, Outcome::Granted { .. }));
+    grants.nth(1).map(|(acquire, _)| acquire)
 }
 
 /// The run without faults in which a wait ends before the holder's work does.
@@ -115,7 +147,7 @@ pub(super) fn first_renewal(run: &RunResult) -> Option<Span> {
 /// the last one counts.
 pub(super) fn places(run: &RunResult, acquire: OpTag, last: Call, per_kind: usize) -> Vec<Place> {
     let client = run.roster.process_of(acquire.owner);
-    let mut kinds: BTreeMap<&'static str, (u32, BTreeMap<&str, u32>)> = BTreeMap::new();
+    let mut kinds: BTreeMap<&'static str, MessagesOfKind<'_>> = BTreeMap::new();
     for event in &run.history {
         match &event.kind {
             EventKind::Client(ClientEvent::Returned { tag, call, .. })
@@ -126,21 +158,40 @@ pub(super) fn places(run: &RunResult, acquire: OpTag, last: Call, per_kind: usiz
             EventKind::Trace(TraceEvent::Command { source, target, kind, name, took: None, .. })
                 if [*source, *target].contains(&client) && *kind != "data" =>
             {
-                let (count, last_by_name) = kinds.entry(kind).or_default();
-                *count += 1;
-                last_by_name.insert(name, *count);
+                let messages = kinds.entry(kind).or_default();
+                messages.servers.push(if *source == client { *target } else { *source });
+                messages.last_by_name.insert(name, messages.servers.len() as u32);
             }
             _ => {}
         }
     }
-    let of_kind = |(kind, (_, last_by_name)): (&'static str, (u32, BTreeMap<&str, u32>))| {
-        let mut numbers = Vec::from_iter(last_by_name.into_values());
+    let mut places = Vec::new();
+    for (kind, messages) in kinds {
+        let mut numbers = Vec::from_iter(messages.last_by_name.values().copied());
         numbers.sort_unstable();
-        numbers.into_iter().rev().take(per_kind).map(move |nth| Place {
+        places.extend(numbers.into_iter().rev().take(per_kind).map(|nth| Place {
             client: run.roster.process(client).to_owned(),
             kind,
             nth,
-        })
-    };
-    kinds.into_iter().flat_map(of_kind).collect()
+            servers: messages.servers_up_to(nth),
+        }));
+    }
+    places
+}
+
+/// One client's messages of one kind.
+#[derive(Default)]
+struct MessagesOfKind<'a> {
+    /// The server of each.
+    servers: Vec<ProcessId>,
+    /// The number of the last message with each command.
+    last_by_name: BTreeMap<&'a str, u32>,
+}
+
+impl MessagesOfKind<'_> {
+    /// The number of messages in a row, up to the `nth`, that all have different servers.
+    fn servers_up_to(&self, nth: u32) -> u32 {
+        let mut seen = BTreeSet::new();
+        self.servers[..nth as usize].iter().rev().take_while(|server| seen.insert(**server)).count() as u32
+    }
 }

@@ -4,7 +4,7 @@ use super::comeback::NEWS_SPREADS;
 use super::dice::{Dice, percent};
 use super::rehearsal::Rehearsal;
 use crate::subject::Subject;
-use fencepost_model::{FaultKind, Offer, Quantity, SettingValue, Span};
+use fencepost_model::{FaultKind, Quantity, SettingValue, Span};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum WorldKind {
@@ -28,6 +28,8 @@ pub(crate) enum WorldKind {
     Series,
     /// Faults at the steps of the protocol, between the servers or in a client's call. These worlds have no [`Frame`].
     Protocol,
+    /// One minority after another is away, on a slow network. Clients may starve each other there, so only safety counts.
+    BareMajority,
     /// A fixed use of a real library, also without a frame.
     Routine,
 }
@@ -106,7 +108,7 @@ impl<'a> Frame<'a> {
             WorldKind::Series => dice.between(3, 4),
             _ => dice.pick(&[1, 2, 2, 2, 2, 3, 3, 3, 4, 5]),
         };
-        let owners = if (is_model || subject.client.offers(Offer::Owners)) && kind != WorldKind::Crowd {
+        let owners = if subject.serves_several_owners() && kind != WorldKind::Crowd {
             dice.pick(&[1, 1, 1, 1, 1, 1, 2, 2, 3])
         } else {
             1
@@ -199,7 +201,7 @@ fn draw_kind(subject: &Subject, dice: &Dice) -> WorldKind {
         _ if subject.is_real() => WorldKind::Harsh,
         7..=12 if !subject.servers.is_empty() => WorldKind::Storm,
         13 => WorldKind::Crowd,
-        14 if !subject.is_service() => WorldKind::Tiny,
+        14 if !subject.has_opaque_client() => WorldKind::Tiny,
         15..=18 => WorldKind::Slow,
         _ => WorldKind::Harsh,
     }

@@ -67,7 +67,8 @@ fn first_release(run: &RunResult) -> Vec<Message<'_>> {
                 source, target, kind: KIND, name, took: None, ..
             }) if *client.get_or_insert(*source) == *source => {
                 let nth = all.len() as u32 + 1;
-                let place = Place { client: run.roster.process(*source).to_owned(), kind: KIND, nth };
+                let place =
+                    Place { servers: 1, client: run.roster.process(*source).to_owned(), kind: KIND, nth };
                 all.push(Message { place, sent: event.at, server: *target, command: name });
             }
             EventKind::Client(ClientEvent::Returned { tag, call: Call::Release, .. })

@@ -2,6 +2,7 @@
 //!
 //! Each world switches most features off, because they hide each other's bugs (swarm testing: Groce and others, 2012).
 
+mod bare_majority;
 mod comeback;
 mod commands;
 mod dice;
@@ -47,6 +48,9 @@ pub(crate) const WORLDS_PER_BATCH: u64 = 200;
 /// The number of the worlds that are not drawn.
 pub(crate) const REHEARSAL: u64 = u64::MAX;
 
+/// The number of the first world with a bare majority. Such worlds end each batch.
+pub(crate) const FIRST_BARE_MAJORITY: u64 = 1 << 60;
+
 /// The number of the first world with a slow step. Such worlds follow the drawn ones of each batch.
 pub(crate) const FIRST_SLOW_STEP: u64 = 1 << 61;
 
@@ -77,6 +81,10 @@ impl World {
         let (kind, is_meant_tame, mut conditions) = match number {
             REHEARSAL => (WorldKind::Protocol, false, Rehearsal::conditions(subject, vocabulary)),
             FIRST_SLOW_STEP.. => usual(slow_step::conditions(subject, vocabulary, number)),
+            FIRST_BARE_MAJORITY.. => {
+                let conditions = bare_majority::conditions(subject, rehearsal, vocabulary, number);
+                (WorldKind::BareMajority, subject.has_usual_promises, conditions)
+            }
             _ if let Some(conditions) = long_hang::conditions(subject, vocabulary, number) => {
                 (WorldKind::Slow, false, conditions)
             }
@@ -168,6 +176,7 @@ pub(crate) fn routines(
         routine::all(subject, lease),
         late_release::routines(subject, lease, &record)?,
         commands::routines(subject, lease, &run),
+        commands::late_replies(subject, lease, &run),
         commands::in_failed_wait(lease, &failed),
         renewals::routines(subject, lease, &record(&renewals::rehearsal(lease))?),
     ]

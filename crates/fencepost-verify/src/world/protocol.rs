@@ -49,7 +49,7 @@ pub(super) fn draw(
     number: u64,
 ) -> Conditions {
     let (dice, lease) = (Dice::new(number), subject.lease().unwrap_or(Span::from_secs(1)));
-    let election = rehearsal.election.unwrap_or(percent(lease, 25)).max(Span::from_millis(20));
+    let election = rehearsal.election_time(lease);
     let (churn, tenure) =
         (dice.percent_of(election, 500, 2_000), dice.percent_of(lease.max(election), 400, 800));
     // A long lease makes these worlds longer, and so rarer. Half of the batches begin with one, whatever it costs.

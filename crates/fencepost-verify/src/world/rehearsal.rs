@@ -1,7 +1,7 @@
 //! One run before the search, which shows what a data sheet does not say: the triggers that a lock has, and how long
 //! its elections take. Busy clients use every call, the leader is cut off, and a holder dies.
 
-use super::dice::range;
+use super::dice::{percent, range};
 use super::frame::ordinary_latency;
 use super::targets::role;
 use super::triggers::{REQUESTS, at_point, nth, on};
@@ -25,6 +25,8 @@ pub(crate) struct Rehearsal {
     lacking: Vec<Timing>,
     /// The time from the cut to the next leader.
     pub(super) election: Option<Span>,
+    /// The longest latency with which a lone client gets the lock; `None` if it is not known or has no limit.
+    pub slowest_latency: Option<Span>,
     /// Whether the run has broken a promise, so that the search has to include it.
     pub has_finding: bool,
 }
@@ -115,6 +117,11 @@ impl Rehearsal {
             }
         }
         learned
+    }
+
+    /// The time of an election; without one, a part of the lease.
+    pub(super) fn election_time(&self, lease: Span) -> Span {
+        self.election.unwrap_or(percent(lease, 25)).max(Span::from_millis(20))
     }
 
     pub(super) fn has(&self, trigger: &Timing) -> bool {

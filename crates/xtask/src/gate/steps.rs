@@ -80,6 +80,10 @@ pub const STEPS: &[Step] = &[
         "clippy --manifest-path sims/examples/multi-paxos/Cargo.toml --target-dir sims/examples/openraft/target -- -D warnings",
     ),
     lint(
+        "clippy of rslock",
+        "clippy --manifest-path sims/examples/rslock/Cargo.toml --target-dir sims/examples/openraft/target --all-targets -- -D warnings",
+    ),
+    lint(
         "clippy of peers",
         "clippy --manifest-path sims/examples/peers/Cargo.toml --target-dir sims/examples/openraft/target --workspace -- -D warnings",
     ),

@@ -2,14 +2,12 @@
 
 use fencepost_machine::StreamId;
 use fencepost_model::{Call, Instant, Mono, ProcessId, Span, TraceEvent};
-use fencepost_wire::transcript::{Transcripts, WireMessage};
+use fencepost_wire::transcript::{Summary, Transcripts};
 use std::collections::{BTreeMap, VecDeque};
 use std::sync::Arc;
 
 /// The label of every message between programs.
 pub(crate) const DATA: &str = "data";
-/// The most commands of one message that are shown.
-const MAX_SHOWN: usize = 6;
 
 /// One message between a client and a server.
 #[derive(Clone)]
@@ -58,9 +56,9 @@ impl Commands {
         requests.last_call = call;
         let count = if requests.unanswered.is_empty() { messages.len().max(1) } else { messages.len() };
         requests.unanswered.extend(std::iter::repeat_n(now, count));
-        let request = command(kinds(call)[0], &messages, bytes);
-        requests.last_name = request.name.clone();
-        request
+        let Summary { name, text } = Summary::of(&messages, bytes);
+        requests.last_name = name.clone();
+        Command { kind: kinds(call)[0], name, text, asked: None }
     }
 
     pub fn reply(&mut self, stream: StreamId, bytes: &[u8]) -> Command {
@@ -70,12 +68,8 @@ impl Commands {
             if messages.is_empty() { 1 } else { messages.iter().filter(|it| it.name != "push").count() };
         requests.answered =
             requests.unanswered.drain(..count.min(requests.unanswered.len())).next().or(requests.answered);
-        let reply = command(kinds(requests.last_call)[1], &messages, bytes);
-        Command {
-            asked: requests.answered,
-            name: if count > 0 && !messages.is_empty() { requests.last_name.clone() } else { reply.name },
-            ..reply
-        }
+        let Summary { name, text } = Summary::of_replies(&messages, bytes, &requests.last_name);
+        Command { kind: kinds(requests.last_call)[1], name, text, asked: requests.answered }
     }
 
     pub fn forget_closed(&mut self, mut is_open: impl FnMut(StreamId) -> bool) {
@@ -98,18 +92,4 @@ const fn kinds(call: Option<Call>) -> [&'static str; 2] {
         Some(Call::Release | Call::Leave) => ["release", "release-reply"],
         Some(Call::Status) | None => [DATA, DATA],
     }
-}
-
-/// The name of a command. That of a script includes the commands which it calls, as in `EVALSHA (GET, DEL)`.
-fn name_of(WireMessage { name, text }: &WireMessage) -> &str {
-    text.find(')').filter(|_| name.starts_with("eval")).map_or(name, |end| &text[..=end])
-}
-
-fn command(kind: &'static str, messages: &[WireMessage], bytes: &[u8]) -> Command {
-    let joined = |part: fn(&WireMessage) -> &str| {
-        let more = (messages.len() > MAX_SHOWN).then_some("…");
-        Vec::from_iter(messages.iter().take(MAX_SHOWN).map(part).chain(more)).join("; ")
-    };
-    let name = if messages.is_empty() { format!("{} bytes", bytes.len()) } else { joined(name_of) };
-    Command { kind, name: name.into(), text: joined(|it| &it.text).into(), asked: None }
 }

@@ -3,6 +3,7 @@
 //! The reader of each protocol is the `transcript` module next to that protocol's parser.
 
 pub use crate::transcribing::WireMessage;
+pub use crate::transcribing::summary::Summary;
 use crate::transcribing::{Context, Conversation, MAX_MESSAGE};
 use crate::{http, mysql, postgres, redis};
 use std::collections::BTreeMap;

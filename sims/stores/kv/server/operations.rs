@@ -113,25 +113,30 @@ impl KvServer {
     ) -> Option<Answer> {
         let (before, block) = (self.keys.clone(), world.write_block()?);
         let answer = self.run(world, command);
-        let is_write = |(_, change)| {
-            !matches!(change, RowChange::Attempted | RowChange::Removed { reason: EndReason::Expired })
-        };
-        let has_written = self.keys.clone().take_changes().any(is_write);
-        let adds_data = self
-            .keys
-            .rows()
-            .iter()
-            .any(|(key, row)| before.row(key).is_none_or(|old| old.value != row.value));
-        let error = match block {
-            WriteBlock::Full if adds_data => OUT_OF_MEMORY,
-            WriteBlock::Refused if has_written => DENIED,
-            _ => return Some(answer),
-        };
-        self.keys = before;
+        let adds_data = self.has_more_data_than(&before);
+        let Some(error) = self.undo_if_blocked(block, before) else { return Some(answer) };
         match command {
             Command::Redis(_) => world.reply_without_effect(from, Answer::Error(error.into())),
             _ => _ = world.turns_away(from, adds_data),
         }
         None
+    }
+
+    /// Restores the keys from `before` the last command, and returns its error, if the server does not take its writes.
+    pub(super) fn undo_if_blocked(&mut self, block: WriteBlock, before: Keyspace) -> Option<&'static str> {
+        let is_write = |(_, change)| {
+            !matches!(change, RowChange::Attempted | RowChange::Removed { reason: EndReason::Expired })
+        };
+        let error = match block {
+            WriteBlock::Full if self.has_more_data_than(&before) => OUT_OF_MEMORY,
+            WriteBlock::Refused if self.keys.clone().take_changes().any(is_write) => DENIED,
+            _ => return None,
+        };
+        self.keys = before;
+        Some(error)
+    }
+
+    fn has_more_data_than(&self, before: &Keyspace) -> bool {
+        self.keys.rows().iter().any(|(key, row)| before.row(key).is_none_or(|old| old.value != row.value))
     }
 }

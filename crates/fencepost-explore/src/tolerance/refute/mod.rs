@@ -78,7 +78,7 @@ impl Attack {
             runner.run(&batch, purpose)?;
             // A plan that could not be drawn counts too, so that the attack ends.
             let (steps, kind) = ((runner.steps - first_step) / BATCH as u64, runner.target.variant.kind);
-            (0..BATCH).for_each(|_| match kind.is_service() {
+            (0..BATCH).for_each(|_| match kind.has_opaque_client() {
                 true => self.patience.spend_in_full(steps, kind),
                 false => self.patience.spend(steps),
             });

@@ -42,7 +42,7 @@ impl Patience {
 
     /// Counts a run of a user's own code in full, because that can poll without ever being idle.
     pub fn spend_in_full(&mut self, steps: u64, kind: LockKind) {
-        let cost = SET_UP + if kind == LockKind::TokioService { steps * TOKIO_STEP } else { steps };
+        let cost = SET_UP + if kind.is_on_tokio() { steps * TOKIO_STEP } else { steps };
         self.spent += cost;
         self.in_vain += cost;
     }

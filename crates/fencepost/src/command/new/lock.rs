@@ -19,6 +19,8 @@ const VENDORED: &str = "vendor/fencepost";
 pub(crate) enum LockTemplate {
     /// A client for the simulated Redis
     Redis,
+    /// A published crate that talks to Redis over tokio, such as `redis` or `rslock`
+    RedisCrate,
     /// A client for a store with conditional writes, such as S3, MongoDB or a table
     Store,
     /// Three servers of your own and their client, on tokio
@@ -40,6 +42,10 @@ const REDIS: Files = &[
     ("src/lib.rs", include_str!("project/lib.rs")),
     ("examples/tokio.rs", include_str!("project/tokio.rs")),
 ];
+const REDIS_CRATE: Files = &[
+    ("Cargo.toml", include_str!("redis_crate/manifest.toml")),
+    ("src/lib.rs", include_str!("redis_crate/lib.rs")),
+];
 const STORE: Files =
     &[("Cargo.toml", include_str!("store/manifest.toml")), ("src/lib.rs", include_str!("store/lib.rs"))];
 const QUORUM: Files = &[
@@ -55,6 +61,7 @@ impl LockTemplate {
     fn files(self) -> impl Iterator<Item = &'static (&'static str, &'static str)> {
         COMMON.iter().chain(match self {
             LockTemplate::Redis => REDIS,
+            LockTemplate::RedisCrate => REDIS_CRATE,
             LockTemplate::Store => STORE,
             LockTemplate::Quorum => QUORUM,
         })
@@ -64,6 +71,10 @@ impl LockTemplate {
     const fn hot_crates(self) -> &'static str {
         match self {
             LockTemplate::Redis => "fencepost-resp.opt-level = 1\n",
+            LockTemplate::RedisCrate => {
+                "combine.opt-level = 2\nfencepost-io.opt-level = 2\nfencepost-resp.opt-level = 2\nmio.opt-level = 2\n\
+                 mlua-sys.opt-level = 1\nredis.opt-level = 1\ntokio.opt-level = 2\n"
+            }
             LockTemplate::Store => "",
             LockTemplate::Quorum => {
                 "fencepost-io.opt-level = 2\nitoa.opt-level = 2\nmio.opt-level = 2\nserde_json.opt-level = 2\ntokio.opt-level = 2\n"
@@ -115,7 +126,7 @@ fn fill(folder: &Path, name: &str, template: LockTemplate, source: &Source) -> R
         Source::Git { url, revision } => {
             let git =
                 format!("git = {}, rev = {}", Value::from(url.as_str()), Value::from(revision.as_str()));
-            [git.clone(), git.clone(), git]
+            std::array::repeat(git)
         }
         Source::Checkout(checkout) => path_dependencies(folder, checkout).map_err(failed)?,
         _ => {
@@ -128,20 +139,22 @@ fn fill(folder: &Path, name: &str, template: LockTemplate, source: &Source) -> R
         .try_for_each(|(path, text)| write(&folder.join(path), filled(template, text, name, &sources)))
 }
 
-/// Returns the dependencies on `fencepost`, `fencepost-tokio` and `fencepost-io` in `checkout`. Copies its
+/// Returns the dependencies on `fencepost`, `fencepost-tokio`, `fencepost-io` and `futures-timer` in `checkout`. Copies its
 /// `Cargo.lock`, so that the project uses tested versions of other crates.
-fn path_dependencies(folder: &Path, checkout: &Path) -> io::Result<[String; 3]> {
+fn path_dependencies(folder: &Path, checkout: &Path) -> io::Result<[String; 4]> {
     if checkout.join("Cargo.lock").is_file() {
         fs::copy(checkout.join("Cargo.lock"), folder.join("Cargo.lock"))?;
     }
     let path = relative_path(&fs::canonicalize(folder)?, &fs::canonicalize(checkout.join(CRATE))?);
     let path = path.to_string_lossy().replace('\\', "/");
-    Ok(["", "-tokio", "-io"].map(|end| format!("path = {}", Value::from(path.clone() + end))))
+    Ok(["", "-tokio", "-io", "-io/futures-timer"]
+        .map(|end| format!("path = {}", Value::from(path.clone() + end))))
 }
 
 fn describe(folder: &Path, template: LockTemplate) -> String {
     let (place, real) = match template {
         LockTemplate::Redis => ("src/lib.rs", "a real Redis: cargo run --example tokio --features tokio"),
+        LockTemplate::RedisCrate => ("src/lib.rs", "a real Redis: give `MyLock::new` its URL"),
         LockTemplate::Store => {
             ("src/lib.rs", "a real store: implement `fencepost::store::Store` for its client")
         }
@@ -153,7 +166,7 @@ fn describe(folder: &Path, template: LockTemplate) -> String {
          Next   cd {typed}\n\
          \x20      cargo test\n\n\
          Then change the lock, and test again: each broken promise comes with its story.\n\
-         For a longer search: cargo run --release -- verify\n\
+         For a longer search: cargo run -- verify\n\
          For its margins:     cargo run -- compare\n\
          To run it on {real}\n"
     )
@@ -191,7 +204,7 @@ fn filled(
     template: LockTemplate,
     text: &str,
     name: &str,
-    [source, tokio_source, io_source]: &[String; 3],
+    [source, tokio_source, io_source, timer_source]: &[String; 4],
 ) -> String {
     // The lock's library needs another name than the crates that the example imports.
     let suffix = if matches!(name, "tokio" | "tempfile" | "rand" | "serde" | "serde-json" | "tracing") {
@@ -206,6 +219,7 @@ fn filled(
     let text = text.replace("{{hot-crates}}", template.hot_crates());
     let text = text.replace("{{name}}", name).replace("{{crate}}", &library);
     let text = text.replace("{{tokio-source}}", tokio_source).replace("{{io-source}}", io_source);
+    let text = text.replace("{{timer-source}}", timer_source);
     text.replace("{{source}}", source).replace("{{rust}}", env!("CARGO_PKG_RUST_VERSION"))
 }
 
@@ -273,7 +287,7 @@ mod tests {
 
     #[test]
     fn nothing_is_left_to_fill_in() {
-        for (path, template) in [COMMON, REDIS, STORE, QUORUM].concat() {
+        for (path, template) in [COMMON, REDIS, REDIS_CRATE, STORE, QUORUM].concat() {
             let text = filled(LockTemplate::Quorum, template, "my-lock", &Default::default());
             assert!(!text.contains("{{"), "{path}: {text}");
         }

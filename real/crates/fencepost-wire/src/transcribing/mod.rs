@@ -2,6 +2,7 @@
 
 mod line;
 pub(crate) mod passwords;
+pub(crate) mod summary;
 
 use passwords::Passwords;
 use std::collections::{BTreeMap, VecDeque};

@@ -3,7 +3,7 @@
 use {{crate}}::system;
 
 /// Draws clients, work and faults, and fails if your lock breaks a promise. This is a tenth of the work of
-/// `cargo run --release -- verify`.
+/// `cargo run -- verify`.
 #[test]
 fn it_keeps_its_promises() {
     fencepost::verify("{{name}}", system()).setting("ttl", "2s").effort(0.1).assert_held();

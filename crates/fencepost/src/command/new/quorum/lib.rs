@@ -1,6 +1,6 @@
 //! A lock with fencing tokens on three servers of its own. Servers and client are ordinary code on tokio.
 //!
-//! Change it as you like. `cargo test` and `cargo run --release -- verify` look for its bugs.
+//! Change it as you like. `cargo test` and `cargo run -- verify` look for its bugs.
 //! `cargo run --example real` runs the same code on real sockets and files.
 
 pub mod client;
