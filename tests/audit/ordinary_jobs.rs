@@ -121,7 +121,7 @@ impl OrdinaryJob {
         };
         let mut findings = finished["findings"].as_array().into_iter().flatten();
         let is_about_job = |finding: &&Value| {
-            let is_blame = finding["title"].as_str().unwrap().contains("inside the claims");
+            let is_blame = finding["title"].as_str().unwrap().contains("within its assumptions");
             self.fills_its_lease() && finding["status"] == "unexpected" && !is_blame
         };
         if let Some(finding) = findings.find(|finding| !is_about_job(finding)) {

@@ -16,7 +16,8 @@ fn tables(locks: &[&str]) -> Vec<String> {
     let show = |event: JobEvent<'_>| {
         if let JobEvent::Cells(so_far) = event {
             let (table, answer) = so_far();
-            let text = anstream::adapter::strip_str(&table_so_far(&table, &answer, 100)).to_string();
+            let text =
+                anstream::adapter::strip_str(&table_so_far(&table, &answer, 100, usize::MAX)).to_string();
             shown.lock().unwrap().push(text);
         }
     };

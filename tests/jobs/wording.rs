@@ -60,10 +60,10 @@ fn one_lock_gets_its_margins_and_the_settings_that_widen_them() {
         &stored("redis"),
         &[
             "lease 6 s, no renewal, work up to 1 s",
-            "redis restart < 1.2 s safe cut > 780 ms jump > 4.8 s pause > 4.8 s",
+            "redis restart < 1.2 s safe partition > 780 ms jump > 4.8 s pause > 4.8 s",
             "redis-fenced restart < 1.2 s safe safe safe safe",
             "refused holders redis-fenced: any crash",
-            "--write-timeout 1s → 4s gives cut > 3.1 s",
+            "--write-timeout 1s → 4s gives partition > 3.1 s",
             "ttl 6s → 12s gives jump > 10 s and pause > 10 s",
             "persistence none → aof-always gives no damage",
             "redis keeps the lock in memory, and its lease follows the wall clock.",

@@ -79,13 +79,13 @@ fn unrecognised_grants_violate_truthful() {
 #[test]
 fn a_data_sheet_can_be_replaced() {
     let modest = redis::system(Prefixed::new).keyed(KEYS).with_descriptor(|shipped| Descriptor {
-        about: "it promises nothing",
+        about: "it guarantees nothing",
         claims: |_| Vec::new(),
         ..shipped
     });
     assert_eq!(modest.descriptor().defects.len(), 0, "a user's lock inherits no planted defects");
     let result = scenario("pause-past-lease").variant("mine", modest).seeds(0..10).run().unwrap();
-    assert!(result.message().contains("this lock does not promise to prevent that"), "{}", result.message());
+    assert!(result.message().contains("this lock gives no guarantee against that"), "{}", result.message());
     assert!(result.row.properties().all(|(_, opinion)| opinion != PropertyResult::BrokeInsideClaims));
 }
 

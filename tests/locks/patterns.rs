@@ -96,7 +96,7 @@ fn a_replay_adds_up_the_loss() {
     };
     for (workload, expected) in [
         ("flash-sale", "the shop sold 3 items, 2 more than it took from the stock."),
-        ("document", "late writes undid 6 of 9 edits."),
+        ("document", "delayed writes undid 6 of 9 edits."),
         ("queue", "clients processed 1 message 3 times."),
     ] {
         let text = format!(

@@ -54,7 +54,7 @@ fn a_named_client_dies_between_charge_and_write_under_any_file_name() {
 #[ignore = "needs the gate"]
 fn without_a_rival_nothing_is_called_safe() {
     let alone = project(&format!("clients.count = 1\n{}", pause("3s", "1s", "9s")));
-    alone.run("margin s.toml --axis pause.hold --steps 1").expect(2, &["no rival waited"]);
+    alone.run("margin s.toml --axis pause.hold --steps 1").expect(2, &["no other client waited"]);
     let at_turn = |nth, flags: &str| {
         let text = pause("3s", "1s", "100ms")
             .replace("at = '1s'", &format!("on = {{ event = 'acquired', nth = {nth} }}"));

@@ -42,7 +42,7 @@ fn a_pass_needs_every_situation_and_comes_with_its_limits() {
     project.run("verify redis --effort 0.001").expect(2, &["no run reached", "UNCLEAR"]);
     let text = project
         .run("verify locks.toml/sound --effort 0.04")
-        .expect(0, &["HELD", "a server's restart", "a pause past the"]);
+        .expect(0, &["PASSED", "a server's restart", "a pause past the"]);
     let faults = text.split_once("Faults").unwrap().1.split_once("Reached").unwrap().0;
     FaultKind::ALL
         .iter()

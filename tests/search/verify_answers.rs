@@ -14,7 +14,7 @@ fn a_sound_lock_that_loses_updates_says_so_and_each_limit_can_be_replayed() {
     let project = TempProject::new();
     let output = project
         .run("verify redis --lease 1s --work 400ms --latency 3ms --effort 0.03 --out new --junit junit.xml");
-    output.expect(0, &["lease 1 s, work up to 400 ms, latency up to 3 ms", "\nHELD ", "\nUNSAFE "]);
+    output.expect(0, &["lease 1 s, work up to 400 ms, latency up to 3 ms", "\nPASSED ", "\nUNSAFE "]);
     assert!(project.read("new/index.html").contains("<h1>Your data is not safe with redis"));
     assert!(project.read("junit.xml").contains("<skipped message=\"no bug was found, but it broke after"));
     let mut answer = stored_answer(&project, "new");
@@ -43,7 +43,7 @@ fn a_sound_lock_that_loses_updates_says_so_and_each_limit_can_be_replayed() {
     answer["coverage"].as_object_mut().unwrap().remove("inside").unwrap();
     let old = serde_json::json!({ "format": 1, "version": "0.1.0", "effort": "1", "answers": [answer] });
     project.write("old/verify.json", old.to_string());
-    project.run("merge old --out merged").expect(0, &["\nHELD ", "\nUNSAFE ", "a server's restart"]);
+    project.run("merge old --out merged").expect(0, &["\nPASSED ", "\nUNSAFE ", "a server's restart"]);
 }
 
 #[test]

@@ -16,7 +16,7 @@ fn long_sweep_of_the_multi_paxos_example() {
     let project = crate::support::TempProject::new();
     let args = "run --release --manifest-path sims/examples/multi-paxos/Cargo.toml --target-dir target/openraft -- verify --first --out";
     let text = CommandOutput::of(command_in(ROOT, "cargo", args).arg(project.path("out")))
-        .expect(1, &["multi-paxos kept its promises"]);
+        .expect(1, &["multi-paxos kept its guarantees"]);
     assert!(text.matches("\nFAILED").count() >= 13, "{text}");
 }
 

@@ -94,7 +94,9 @@ fn the_template_passes_its_own_test() {
 fn a_failed_extension_that_deletes_the_key_is_found_with_its_script() {
     let result = fencepost::verify("mine", failed_extend()).setting("ttl", "2s").effort(0.1).run().unwrap();
     assert_eq!(result.exit, fencepost::Exit::Unexpected, "{}", result.message);
-    for text in ["exclusive-belief", "EVAL (GET, PEXPIRE) orders", "EVAL (GET, DEL) orders", "→ OK"] {
+    for text in
+        ["exclusive-belief", "EVAL (GET, PEXPIRE) orders", "EVAL (GET, DEL) orders", "[DELETES", "→ OK"]
+    {
         assert!(result.message.contains(text), "no {text}: {}", result.message);
     }
 }

@@ -146,7 +146,7 @@ type Found = BTreeMap<&'static str, BTreeMap<String, u32>>;
 /// Empty if the lock does not claim the property.
 fn blame(standing: &Standing) -> String {
     match standing {
-        Standing::Inside => "inside the claims".to_owned(),
+        Standing::Inside => "within its assumptions".to_owned(),
         Standing::NotClaimed => String::new(),
         Standing::Outside(exceeded) => {
             let names: Vec<_> = exceeded.iter().map(|one| format!("{:?}", one.assumption)).collect();
@@ -205,8 +205,8 @@ fn check_shipped_scenarios(family: &str) {
                 let is_allowed = scenario.expect.may_violate(&variant.name, property)
                     || scenario.expect.unasked_of(variant).contains(property);
                 assert!(is_allowed, "{name} breaks {property}: {standings:?}");
-                let inside = standings.contains_key("inside the claims") && !variant.is_planted();
-                assert!(!inside, "{name} breaks {property} inside its claims");
+                let inside = standings.contains_key("within its assumptions") && !variant.is_planted();
+                assert!(!inside, "{name} breaks {property} within its assumptions");
             }
             for property in scenario.expect.broken.get(&variant.name).into_iter().flatten() {
                 assert!(found.contains_key(property), "{name} never breaks {property}");

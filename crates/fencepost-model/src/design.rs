@@ -36,14 +36,14 @@ crate::named! {
     #[serde(rename_all = "kebab-case")]
     pub enum LeaseClock {
         /// the date of a server, which can jump
-        Wall = "the wall clock",
+        Wall = "wall clock",
         /// the dates of the clients, which can differ
         Clients = "clients' clocks",
         /// a monotonic clock
-        Elapsed = "elapsed time",
+        Elapsed = "monotonic",
         /// the lock ends with the holder's connection or process
-        Session = "its session",
+        Session = "session",
         /// the lock never ends by itself
-        None = "no clock",
+        None = "never expires",
     }
 }

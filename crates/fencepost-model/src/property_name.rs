@@ -117,8 +117,8 @@ pub fn is_operation_property(property: &str) -> bool {
 /// Every built-in property with a description in plain words, in the order in which reports list them.
 pub const PROPERTIES: &[(&str, &str)] = &[
     (EXCLUSIVE_GRANT, "granted twice"),
-    (EXCLUSIVE_BELIEF, "two thought they had it"),
-    (EXCLUSIVE_EFFECT, "damage done"),
+    (EXCLUSIVE_BELIEF, "mutual exclusion violated"),
+    (EXCLUSIVE_EFFECT, "a stale write"),
     (FENCING, "tokens out of order"),
     (NO_LOST_UPDATE, "an update was lost"),
     (CAPACITY, "too many holders"),

@@ -80,6 +80,13 @@ impl Roster {
         &self.owners[owner.index()].name
     }
 
+    /// The name for readers: that of the client if it has only this owner, such as `c1` for `c1.1`.
+    pub fn owner_label(&self, owner: OwnerId) -> &str {
+        let (name, process) = (self.owner(owner), self.process_of(owner));
+        let is_alone = self.owners.get(owner.index() + 1).is_none_or(|next| next.process != process);
+        name.strip_suffix(".1").filter(|client| is_alone && *client == self.process(process)).unwrap_or(name)
+    }
+
     pub fn process(&self, process: ProcessId) -> &str {
         &self.processes[process.index()].name
     }

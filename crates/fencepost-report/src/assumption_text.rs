@@ -20,7 +20,7 @@ fn describe(exceeded: &Exceeded) -> String {
         Assumption::BoundedDelay => format!("a message from {by} was too late ({size})"),
         Assumption::BoundedDrift => format!("the clocks of {by} run at different rates ({size})"),
         Assumption::BoundedSkew => format!("the clocks of {by} disagree ({size})"),
-        Assumption::NoWallStep => format!("the clock of {by} was set"),
+        Assumption::NoWallStep => format!("a wall clock jumped, at least that of {by}"),
         Assumption::MonotonicCountsSuspension => {
             format!("{by} was suspended, and its clock did not count that time ({size})")
         }

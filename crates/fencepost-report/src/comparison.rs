@@ -120,7 +120,7 @@ fn line(change: &PropertyChange) -> String {
 fn level_text(level: BreakLevel, when: &str) -> String {
     match level {
         BreakLevel::Held => format!("passed {when}"),
-        BreakLevel::Outside => format!("broke {when} outside the claims"),
-        BreakLevel::Inside => format!("broke {when} inside the claims"),
+        BreakLevel::Outside => format!("broke {when} outside its assumptions"),
+        BreakLevel::Inside => format!("broke {when} within its assumptions"),
     }
 }

@@ -56,7 +56,7 @@ impl<'a> RowFigures<'a> {
     pub fn cells(&self) -> impl Iterator<Item = (String, bool)> {
         Figure::all().map(|figure| {
             let value = self.tally.value(figure).map_or("-".to_owned(), |value| figure.rounded(value));
-            let floor = self.floors.get(&figure).map(|it| format!(" (floor {})", figure.written(it.limit)));
+            let floor = self.floors.get(&figure).map(|it| format!(" (limit {})", figure.written(it.limit)));
             let is_broken =
                 self.shortfalls.iter().any(|it| it.figure == figure && it.status == RowStatus::Unexpected);
             (format!("{}{}", value.trim_end_matches(" jobs a second"), floor.unwrap_or_default()), is_broken)

@@ -54,7 +54,7 @@ fn pattern_text(axis: Axis, shape: &ThresholdPattern) -> String {
     match shape {
         ThresholdPattern::Untried => "not tried: this lock has no such thing".to_owned(),
         ThresholdPattern::Unclear => {
-            "unclear: the threshold still moved, no rival waited, a run had no verdict, or it was stopped"
+            "unclear: the threshold still moved, no other client waited, a run had no verdict, or it was stopped"
                 .to_owned()
         }
         ThresholdPattern::Safe => "safe at every value that was tried".to_owned(),
@@ -81,7 +81,7 @@ fn claim_text(axis: Axis, threshold: &PropertyThreshold, resolution: u64) -> Str
         return "not compared".to_owned();
     }
     let limit = match threshold.formula {
-        ClaimedTolerance::NotClaimed => return "the lock promises nothing here".to_owned(),
+        ClaimedTolerance::NotClaimed => return "the lock guarantees nothing here".to_owned(),
         ClaimedTolerance::Silent => return "they depend on this setting".to_owned(),
         ClaimedTolerance::Any => {
             return match threshold.shape {

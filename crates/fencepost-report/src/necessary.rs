@@ -67,7 +67,7 @@ pub fn matrix(name: &str, matrix: &Matrix) -> String {
         let _ = writeln!(text, "  UNEXPECTED: {property} broke although every assumption was true");
     }
     for property in &matrix.not_claimed {
-        let _ = writeln!(text, "  {property} broke, which the lock does not promise to prevent");
+        let _ = writeln!(text, "  {property} broke, which the lock gives no guarantee against");
     }
     text
 }

@@ -113,8 +113,8 @@ fn violation_text(target: &SearchTarget<'_>, found: &FoundViolation) -> String {
 /// phrase is printed after the property's name.
 pub(crate) fn claim_status(standing: &StandingKind) -> String {
     match standing {
-        StandingKind::Inside => "although the lock promises to prevent it".to_owned(),
-        StandingKind::NotClaimed => "which the lock does not promise to prevent".to_owned(),
+        StandingKind::Inside => "although the lock guarantees them".to_owned(),
+        StandingKind::NotClaimed => "which the lock gives no guarantee against".to_owned(),
         StandingKind::Outside(assumptions) => {
             let words: Vec<&str> = assumptions.iter().map(|assumption| assumption.word()).collect();
             let noun = if words.len() == 1 { "this assumption" } else { "these assumptions" };

@@ -31,13 +31,13 @@ fn facts(property: &str, violation: &Violation, roster: &Roster) -> String {
             let (lock, late, early) = (roster.lock(*lock), who(late, roster), who(early, roster));
             let after = violation.at.since(*early_at).in_seconds();
             let (older, newer) = (older.0, newer.0);
-            let since = format!("{after} after {early} (tenure #{newer}), a newer holder of `{lock}`,");
+            let since = format!("{after} after {early} (turn #{newer}), a newer holder of `{lock}`,");
             match site {
                 Site::Resource => {
-                    format!("a write of {late} (tenure #{older}) was accepted {since} had read or written")
+                    format!("a write of {late} (turn #{older}) was accepted {since} had read or written")
                 }
                 Site::Provider => {
-                    format!("the provider did a job for {late} (tenure #{older}) {since} had a job done")
+                    format!("the provider did a job for {late} (turn #{older}) {since} had a job done")
                 }
             }
         }
@@ -47,19 +47,19 @@ fn facts(property: &str, violation: &Violation, roster: &Roster) -> String {
             let (one, other) = (first_tenure.0, second_tenure.0);
             if *site == Site::Provider {
                 return format!(
-                    "the provider did the same job twice: for {first} (tenure #{one} of `{lock}`) and for {second} \
-                     (tenure #{other})"
+                    "the provider did the same job twice: for {first} (turn #{one} of `{lock}`) and for {second} \
+                     (turn #{other})"
                 );
             }
             format!(
-                "{first} (tenure #{one}) and {second} (tenure #{other}) both changed version {parent} of the data \
+                "{first} (turn #{one}) and {second} (turn #{other}) both changed version {parent} of the data \
                  under `{lock}`, so the update of {first} was lost"
             )
         }
         Evidence::Foreign { lock, tenure, owner, by, ended } => {
-            let (lock, owner, by) = (roster.lock(*lock), roster.owner(*owner), who(by, roster));
+            let (lock, owner, by) = (roster.lock(*lock), roster.owner_label(*owner), who(by, roster));
             let touched = if *ended { "ended" } else { "extended" };
-            format!("{by} {touched} tenure #{} of `{lock}`, which belonged to {owner}", tenure.0)
+            format!("{by} {touched} turn #{} of `{lock}`, which belonged to {owner}", tenure.0)
         }
         Evidence::FalseReply { lock, tag, call, outcome, since } => {
             let (lock, whose, since) = (roster.lock(*lock), who(tag, roster), since.in_seconds());
@@ -68,29 +68,29 @@ fn facts(property: &str, violation: &Violation, roster: &Roster) -> String {
         }
         Evidence::Misbehaviour { finding: Finding::ProgramFailed(failure), .. } => program_failure(failure),
         Evidence::Misbehaviour { owner, finding: found } => {
-            let caller = owner.map(|owner| format!(", called by {}", roster.owner(owner)));
+            let caller = owner.map(|owner| format!(", called by {}", roster.owner_label(owner)));
             format!("the lock's code {}{}{}", finding(found), caller.unwrap_or_default(), replacement(found))
         }
         Evidence::Overtaken { lock, tenure, owner, overtaken } => format!(
-            "{} got `{}` (tenure #{}), although {} had waited longer",
-            roster.owner(*owner),
+            "{} got `{}` (turn #{}), although {} had waited longer",
+            roster.owner_label(*owner),
             roster.lock(*lock),
             tenure.0,
-            roster.owner(overtaken.owner)
+            roster.owner_label(overtaken.owner)
         ),
         Evidence::Unbalanced { tenure, owner, holds: 0 } => format!(
-            "{} released tenure #{} as often as it had acquired it, and still holds it",
-            roster.owner(*owner),
+            "{} released turn #{} as often as it had acquired it, and still holds it",
+            roster.owner_label(*owner),
             tenure.0
         ),
         Evidence::Unbalanced { tenure, owner, holds } => format!(
-            "{} had acquired tenure #{} {holds} times, but the service counted another number",
-            roster.owner(*owner),
+            "{} had acquired turn #{} {holds} times, but the service counted another number",
+            roster.owner_label(*owner),
             tenure.0
         ),
         Evidence::Lease { lock, tenure, owner, flaw, since } => {
-            let held = format!("`{}` (tenure #{})", roster.lock(*lock), tenure.0);
-            flawed_lease(*flaw, roster.owner(*owner), &held, violation.at.since(*since))
+            let held = format!("`{}` (turn #{})", roster.lock(*lock), tenure.0);
+            flawed_lease(*flaw, roster.owner_label(*owner), &held, violation.at.since(*since))
         }
         Evidence::Caller { call, .. } => caller::sentence(violation, call_name(*call), roster),
         Evidence::Protocol { node, flaw } => format!("{} {}", roster.process(*node), protocol::flaw(*flaw)),
@@ -116,7 +116,7 @@ fn overstay(violation: &Violation, roster: &Roster) -> String {
         Evidence::Orphan { lock, owner, since, bound, .. } => (lock, owner, since, bound, "stopped using it"),
         _ => return String::new(),
     };
-    let (lock, owner) = (roster.lock(lock), roster.owner(owner));
+    let (lock, owner) = (roster.lock(lock), roster.owner_label(owner));
     let [stayed, lease] = [violation.at.since(since), lease].map(crate::formatting::in_words);
     format!("`{lock}` stayed taken for {stayed} after {owner} had {how}, although its lease is {lease}")
 }
@@ -139,7 +139,8 @@ fn overlap_sentence(property: &str, evidence: &Evidence, roster: &Roster) -> Str
     let Evidence::Overlap { lock, first_owner, second_owner, from, until, .. } = evidence else {
         return String::new();
     };
-    let (lock, first, second) = (roster.lock(*lock), roster.owner(*first_owner), roster.owner(*second_owner));
+    let (lock, first, second) =
+        (roster.lock(*lock), roster.owner_label(*first_owner), roster.owner_label(*second_owner));
     let began = from.in_seconds();
     let time = match until {
         Some(until) if until.since(*from) < Span::from_millis(1) => {
@@ -163,15 +164,13 @@ fn token_sentence(evidence: &Evidence, roster: &Roster) -> String {
     let Evidence::Token { lock, tenure, owner, token, before, before_token } = evidence else {
         return String::new();
     };
-    let (owner, lock, number) = (roster.owner(*owner), roster.lock(*lock), tenure.0);
+    let (owner, lock, number) = (roster.owner_label(*owner), roster.lock(*lock), tenure.0);
     if tenure == before {
-        return format!(
-            "{owner} got two tokens, {before_token} and {token}, for tenure #{number} of `{lock}`"
-        );
+        return format!("{owner} got two tokens, {before_token} and {token}, for turn #{number} of `{lock}`");
     }
     let before = before.0;
     format!(
-        "{owner} got token {token} for tenure #{number} of `{lock}`, but tenure #{before} before it had token \
+        "{owner} got token {token} for turn #{number} of `{lock}`, but turn #{before} before it had token \
          {before_token}"
     )
 }
@@ -190,7 +189,8 @@ fn no_progress(evidence: &Evidence, roster: &Roster) -> String {
             )
         }
         Evidence::Blocked { lock, kept_for, since, bound } => {
-            let kept = kept_for.map(|owner| format!("; the service kept it for {}", roster.owner(owner)));
+            let kept =
+                kept_for.map(|owner| format!("; the service kept it for {}", roster.owner_label(owner)));
             let (lock, time, kept) = (roster.lock(*lock), time(since, bound), kept.unwrap_or_default());
             format!("nobody used `{lock}` and everything worked, but nobody got it {time}{kept}")
         }
@@ -217,7 +217,7 @@ fn no_progress(evidence: &Evidence, roster: &Roster) -> String {
 }
 
 fn kept(lock: LockId, tenure: TenureId, owner: OwnerId, roster: &Roster) -> String {
-    format!("the service kept `{}` for {} (tenure #{})", roster.lock(lock), roster.owner(owner), tenure.0)
+    format!("the service kept `{}` for {} (turn #{})", roster.lock(lock), roster.owner_label(owner), tenure.0)
 }
 
 /// Returns two phrases for a false reply: what the owner was told, and what was actually true.
@@ -228,7 +228,7 @@ fn false_reply(outcome: &Outcome) -> (&'static str, &'static str) {
         Outcome::Counted { .. } | Outcome::CountedWithToken { .. } => {
             ("returned a number of holds", "the service counted another number")
         }
-        Outcome::Released => ("returned \"released\"", "its tenure was not released during the call"),
+        Outcome::Released => ("returned \"released\"", "its lock was not released during the call"),
         Outcome::NotHeld => ("returned \"not held\"", "it held the lock during the whole call"),
         Outcome::Free => ("returned \"free\"", "somebody held the lock during the whole call"),
         Outcome::Held { by_me: true } => ("returned \"held by you\"", "it did not hold the lock"),
@@ -253,11 +253,11 @@ fn call_name(call: Call) -> &'static str {
 
 /// Joins the names of owners: `c1.1, c2.1 and c3.1`.
 fn names(owners: &[OwnerId], roster: &Roster) -> String {
-    crate::formatting::list(owners.iter().map(|owner| roster.owner(*owner)))
+    crate::formatting::list(owners.iter().map(|owner| roster.owner_label(*owner)))
 }
 
 fn who<'a>(tag: &OpTag, roster: &'a Roster) -> &'a str {
-    roster.owner(tag.owner)
+    roster.owner_label(tag.owner)
 }
 
 /// Describes a misbehaviour such as a panic or a hang, to complete the sentence "the lock's code …".
@@ -294,7 +294,8 @@ const fn replacement(finding: &Finding) -> &'static str {
         }
         Finding::StartedThread => {
             ". A run has one thread. Wait with `env.sleep` and start tasks with `env.spawn`. On tokio, use \
-             `fencepost_io::fs` in place of `tokio::fs`, and `spawn` in place of `spawn_blocking`"
+             `fencepost_io::fs` in place of `tokio::fs`, and `spawn` in place of `spawn_blocking`. If a crate \
+             uses `futures-timer`, patch that as the template `redis-crate` shows"
         }
         Finding::SleptInRealTime => {
             ". No virtual time passes in that. Write `env.sleep(span).await`, or use a timer of your server or of tokio"
@@ -308,9 +309,9 @@ const fn replacement(finding: &Finding) -> &'static str {
 pub fn standing(standing: &Standing) -> String {
     match standing {
         Standing::Inside => {
-            "this lock promises to prevent that, and everything that it assumes was true".to_owned()
+            "this lock guarantees that this cannot happen, and everything that it assumes was true".to_owned()
         }
-        Standing::NotClaimed => "this lock does not promise to prevent that".to_owned(),
+        Standing::NotClaimed => "this lock gives no guarantee against that".to_owned(),
         Standing::Outside(exceeded) => {
             format!("{}; this lock does not protect against that", assumption_text::exceeded(exceeded))
         }
@@ -414,7 +415,7 @@ mod tests {
         let (roster, inversion) = (testing::roster(), &first_violation(property_name::EXCLUSIVE_EFFECT));
         assert_eq!(
             violation(property_name::EXCLUSIVE_EFFECT, inversion, &roster),
-            "a write of c1.1 (tenure #1) was accepted 0.975s after c2.1 (tenure #2), a newer holder of `orders`, had \
+            "a write of c1.1 (turn #1) was accepted 0.975s after c2.1 (turn #2), a newer holder of `orders`, had \
              read or written"
         );
     }
@@ -433,11 +434,8 @@ mod tests {
             };
             violation(property_name::FENCING, &Violation { evidence, ..some.clone() }, &roster)
         };
-        assert_eq!(
-            text_of(3),
-            "c2.1 got token 1 for tenure #5 of `orders`, but tenure #3 before it had token 4"
-        );
-        assert_eq!(text_of(5), "c2.1 got two tokens, 4 and 1, for tenure #5 of `orders`");
+        assert_eq!(text_of(3), "c2.1 got token 1 for turn #5 of `orders`, but turn #3 before it had token 4");
+        assert_eq!(text_of(5), "c2.1 got two tokens, 4 and 1, for turn #5 of `orders`");
     }
 
     #[test]

@@ -7,12 +7,12 @@ const NARROWEST: usize = 60;
 /// The maximum width in columns. Longer lines are hard to follow.
 const WIDEST: usize = 240;
 
-/// Returns the width for a value of `COLUMNS`. The real width of the terminal is ignored on
-/// purpose, so that the same run prints the same bytes everywhere.
-pub fn of_columns(columns: Option<&str>) -> usize {
+/// Returns the width for a value of `COLUMNS`, or else for a terminal with this many columns. Output to a pipe or a file
+/// has none, so that the same run prints the same bytes there on any machine.
+pub fn of_columns(columns: Option<&str>, terminal: Option<usize>) -> usize {
     let wanted =
         columns.and_then(|columns| columns.trim().parse::<usize>().ok()).filter(|columns| *columns > 0);
-    wanted.map_or(TEXT, |columns| columns.clamp(NARROWEST, WIDEST))
+    wanted.or(terminal).map_or(TEXT, |columns| columns.clamp(NARROWEST, WIDEST))
 }
 
 /// Wraps text. The first line begins with `first`, all others with `rest`. Commands and code in

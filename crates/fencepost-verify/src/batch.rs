@@ -22,7 +22,7 @@ pub(crate) const STEPS_PER_BATCH: u64 = 100_000;
 const STEPS_FOR_SLOW_STEPS: u64 = STEPS_PER_BATCH / 12;
 const STEPS_FOR_SLOW_STEPS_OF_SERVICE: u64 = STEPS_PER_BATCH / 3;
 /// The further steps of a batch, for worlds with a bare majority.
-const STEPS_FOR_BARE_MAJORITIES: u64 = STEPS_PER_BATCH / 2;
+const STEPS_FOR_BARE_MAJORITIES: u64 = STEPS_PER_BATCH * 2 / 5;
 /// The most steps that are slowed down, one after the other, in the run of one world.
 const SLOW_STEPS_PER_WORLD: u64 = 8;
 /// The steps that take about as long as drawing a world.

@@ -6,6 +6,7 @@ use fencepost_report::inert::{for_programs, for_terminal};
 use fencepost_sweep::Exit;
 use std::io::{ErrorKind, Write};
 use std::sync::atomic::{AtomicBool, Ordering};
+use terminal_size::terminal_size_of;
 
 /// Whether the reader of standard output has closed the pipe. Nothing more is printed then.
 static IS_CLOSED: AtomicBool = AtomicBool::new(false);
@@ -44,9 +45,16 @@ pub(crate) fn unwritable(error: &std::io::Error) -> ! {
     std::process::exit(i32::from(Exit::Usage.code()))
 }
 
-/// The number of columns for diagrams.
+/// The number of columns for tables and diagrams.
 pub(crate) fn terminal_width() -> usize {
-    fencepost_report::width::of_columns(std::env::var("COLUMNS").ok().as_deref())
+    let terminal = terminal_size_of(std::io::stdout()).map(|(width, _)| usize::from(width.0));
+    fencepost_report::width::of_columns(std::env::var("COLUMNS").ok().as_deref(), terminal)
+}
+
+/// The number of lines above a progress bar that stay on the screen.
+pub(crate) fn lines_above_progress() -> usize {
+    terminal_size_of(std::io::stderr())
+        .map_or(usize::MAX, |(_, height)| usize::from(height.0).saturating_sub(2))
 }
 
 pub(crate) fn colours_on_stderr() -> bool {

@@ -44,7 +44,8 @@ fn with_links(page: &str, report: &str, path: &Path) -> io::Result<String> {
     let navigation = html! {
         nav #reports aria-label="The reports of fencepost" {
             style { (Html::from_already_escaped_const(STYLE)) }
-            @for (folder, name) in REPORTS {
+            // The gallery is sent around by itself.
+            @for (folder, name) in REPORTS.into_iter().filter(|(folder, _)| report != "gallery" || *folder == report) {
                 a href={ (way_between(report, folder)) "index.html" } aria-current=[(folder == report && !is_further).then_some("true")] { (name) }
                 @if (folder, report) == ("gallery", "gallery") {
                     @for (file, name) in GALLERY { a href=(file) aria-current=[path.ends_with(file).then_some("true")] { (name) } }

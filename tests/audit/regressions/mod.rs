@@ -131,7 +131,7 @@ fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
     );
     assert!(
         matches!(safe("rival-before-late-write", Harm::Data), Safe::UpTo(..2.9)),
-        "a rival comes just before a late write"
+        "a rival comes just before a delayed write"
     );
     assert!(
         matches!(safe("partition-between-steps", Harm::Exclusion), Safe::UpTo(..2.4)),

@@ -355,8 +355,8 @@ impl ExcessCause {
             ExcessCause::Nobody => "nobody".to_owned(),
             ExcessCause::Setting(name) => format!("`{name}`"),
             ExcessCause::Resource => resource().to_owned(),
-            ExcessCause::Owner(owner) => roster.owner(owner).to_owned(),
-            ExcessCause::StoppedRenewal(owner) => format!("{STOPPED_RENEWAL}{}", roster.owner(owner)),
+            ExcessCause::Owner(owner) => roster.owner_label(owner).to_owned(),
+            ExcessCause::StoppedRenewal(owner) => format!("{STOPPED_RENEWAL}{}", roster.owner_label(owner)),
             ExcessCause::UncheckedRelease => UNCHECKED_RELEASE.to_owned(),
             ExcessCause::Process(process) => roster.process(process).to_owned(),
             ExcessCause::Machine(machine) => roster.machine(machine).to_owned(),
@@ -365,7 +365,7 @@ impl ExcessCause {
             }
             ExcessCause::Message(owner, node) => {
                 let target = node.map_or_else(resource, |node| roster.process(node));
-                format!("{} to {target}", roster.owner(owner))
+                format!("{} to {target}", roster.owner_label(owner))
             }
         }
     }

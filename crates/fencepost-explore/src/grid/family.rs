@@ -95,6 +95,14 @@ impl FaultFamily {
             && !self.is_on_request()
     }
 
+    /// Its name in tables and sentences. [`word`](Self::word) is that in JSON.
+    pub const fn label(self) -> &'static str {
+        match self {
+            FaultFamily::LateWrite => "delayed write",
+            other => other.word(),
+        }
+    }
+
     /// Its name in a job file.
     pub fn key(self) -> String {
         self.word().replace(' ', "-")

@@ -6,6 +6,7 @@
 
 mod cell;
 mod family;
+mod illustration;
 mod kin;
 mod margin;
 mod row_writer;

@@ -36,7 +36,9 @@ impl RowWriter<'_> {
                 found.iter().find(|it| harm_of(it) == Harm::Fencing && harm_of(worst) != Harm::Fencing);
             of_tokens.map(|it| self.store_story(it, Some(Story::Harm(Harm::Fencing)))).transpose()?;
         }
-        two_holders.map(|it| self.store_story(&it.found, Some(Story::TwoHolders))).transpose()?;
+        two_holders
+            .map(|it| self.store_story(&search.illustrated(it.found.clone()), Some(Story::TwoHolders)))
+            .transpose()?;
 
         let in_words = |it: &FoundViolation| self.store.violation(it.property, &it.violation, &it.roster);
         let mut stored = StoredSearch::default();

@@ -209,7 +209,7 @@ pub(crate) fn story_plan(
     let SearchedRow { mut search, mut limits } = row;
     let found = match story {
         Story::Harm(harm) => search.story(harm, limits.iter().find(|limit| limit.harm == harm)),
-        Story::TwoHolders => search.two_holders(further.clone()).map(|limit| limit.found),
+        Story::TwoHolders => search.two_holders(further.clone()).map(|limit| search.illustrated(limit.found)),
         _ => {
             if limits.is_empty() {
                 limits = search.limits(|_| further.clone());

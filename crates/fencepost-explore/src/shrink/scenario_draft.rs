@@ -149,7 +149,7 @@ impl ScenarioDraft {
             let _ = writeln!(text, "always = {}", Value::from(regression.required.clone()));
         }
         if !regression.tolerated.is_empty() {
-            text += "\n# These may still break after the fix, unless the lock promises to prevent it.\n";
+            text += "\n# These may still break after the fix, unless the lock guarantees them.\n";
             let tolerated = Value::from(regression.tolerated.clone());
             let _ = writeln!(text, "[expect.may-break]\n{} = {tolerated}", self.variant_key());
         }

@@ -151,7 +151,7 @@ pub(super) fn notices(now: Measured<'_>, before: Option<Measured<'_>>) -> Vec<No
     }
     for column in now.limits.of_data().filter(|it| now.floor(&it.key()).is_none()) {
         if let (Tolerated::Unknown(why), Some(_)) = (&column.tolerated, before) {
-            let text = format!("the column `{}` cannot be compared, because {why}", column.faults.word());
+            let text = format!("the column `{}` cannot be compared, because {why}", column.faults.label());
             all.push(now.lock.notice(Unclear, &column.key(), text));
         }
     }

@@ -13,7 +13,7 @@ pub(crate) fn sentence(search: &BugSearch) -> String {
         None if search.is_unclear => {
             format!("The search for the bugs of {lock} is unclear, so it is not recommended.")
         }
-        None => format!("{lock} kept its promises in {} of `verify`.", counted(*runs, "run")),
+        None => format!("{lock} kept its guarantees in {} of `verify`.", counted(*runs, "run")),
     }
 }
 

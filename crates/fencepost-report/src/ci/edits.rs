@@ -100,7 +100,7 @@ impl<'a> Edits<'a> {
             Vec::from_iter(effects.iter().copied().filter(|it| it.status == RowStatus::Unexpected));
         let deleted = distinct(failures.iter().filter(|it| row_of(it).is_none()).map(|it| &it.scenario));
         if failures.iter().any(breaks_promise) {
-            Some("It cannot be accepted, because the lock breaks a promise of its own.".to_owned())
+            Some("It cannot be accepted, because the lock breaks a guarantee of its own.".to_owned())
         } else if !deleted.is_empty() {
             Some(format!("{TO_ACCEPT} Keep {} until a later change.", some_of(deleted)))
         } else {

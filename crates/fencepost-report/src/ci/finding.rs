@@ -69,7 +69,7 @@ fn of_row(row: &StoredRow, not_repeated: &[NotRepeated]) -> Vec<CiFinding> {
     all.extend(row.properties.iter().filter_map(|property| of_property(row, property)));
     all.extend(row.unexpected_in_search().map(|found| {
         let (name, plain) = (&found.property, row.head.describe(&found.property));
-        let place = if row.breaks_promise(found) { " inside the claims of the lock" } else { "" };
+        let place = if row.breaks_promise(found) { " within the lock's assumptions" } else { "" };
         let title = format!("{name} ({plain}) breaks{place}");
         let text = format!(
             "{}\n{}\nno random run broke it{place}, but the search did",
@@ -123,7 +123,7 @@ fn of_property(row: &StoredRow, property: &StoredProperty) -> Option<CiFinding> 
     let (title, text, seed) = match property.opinion {
         PropertyResult::Broke | PropertyResult::BrokeInsideClaims => {
             let inside = property.opinion == PropertyResult::BrokeInsideClaims;
-            let lead = if inside { "breaks inside the claims of the lock" } else { "breaks" };
+            let lead = if inside { "breaks within the lock's assumptions" } else { "breaks" };
             let worst = property.gravest()?;
             let violation = &worst.example.violation;
             let text = format!(

@@ -116,7 +116,12 @@ fn loss_in_words(Loss { now, before, floor }: &Loss) -> String {
     let before =
         before.as_ref().map(|it| format!("{} before, ", tolerated(&it.tolerated))).unwrap_or_default();
     let floor = floor.map(|floor| format!(" (floor: {floor})")).unwrap_or_default();
-    format!("{}, {}: {before}{} now{floor}", now.faults.word(), now.harm.meaning(), tolerated(&now.tolerated))
+    format!(
+        "{}, {}: {before}{} now{floor}",
+        now.faults.label(),
+        now.harm.meaning(),
+        tolerated(&now.tolerated)
+    )
 }
 
 /// The findings and warnings about a job file, and the command for its improvements.

@@ -10,7 +10,7 @@ use fencepost_sweep::store::{OtherFault, StoredMargin};
 
 /// The first words of a margin, each with its meaning.
 pub(super) const LEGEND: [(&str, &str); 6] = [
-    ("over", "a larger fault does the harm above; at this size the search finds none"),
+    ("over", "a larger fault causes the failure above; at this size the search finds none"),
     ("under", "it breaks if the crashed machine is back sooner"),
     (SEEN_AT, NO_SAFE_SIZE),
     (ANY_SIZE, "no size of the fault was found to be safe"),
@@ -25,13 +25,13 @@ const NOT_KNOWN: &str = "size unclear";
 const SEEN_AT: &str = "seen at";
 
 /// The meaning of the size of an approximate margin.
-pub(crate) const STILL_MOVING: &str = "a run did the harm at this size, and no size is known to be safe: the search was still finding others when it ended";
+pub(crate) const STILL_MOVING: &str = "a run failed at this size, and no size is known to be safe: the search was still finding others when it ended";
 
-const NO_SAFE_SIZE: &str = "a run did the harm at this size, and no size is known to be safe: the search was still finding \
+const NO_SAFE_SIZE: &str = "a run failed at this size, and no size is known to be safe: the search was still finding \
     others when it ended, or it has left out a margin that the terminal does not show. `--out` searches those too";
 
 pub(crate) const OUTAGE_MEANING: &str =
-    "the longest time in which a healthy client asks, and nobody gets the lock";
+    "the longest time for which the lock is unavailable to a healthy client";
 
 /// The margin in a few words, such as `over 1.7 s`. `None` if nothing broke, or no margin was looked for.
 pub(crate) fn short(cell: &Cell) -> Option<String> {
@@ -89,7 +89,7 @@ fn seen_at(margin: &StoredMargin) -> String {
 pub(crate) fn plain(margin: &StoredMargin) -> Option<String> {
     let is_upper_limit = margin.safe < margin.breaks;
     let noun = match kind(margin)? {
-        FaultKind::Partition => "cut",
+        FaultKind::Partition => "partition",
         FaultKind::Jump => "jump",
         FaultKind::Skew => "skew",
         FaultKind::Drift => "drift",
@@ -228,7 +228,7 @@ mod tests {
         margin.safe = Some(Span::from_millis(400).0);
         margin.breaks = Some(Span::from_millis(410).0);
         margin.times = 1;
-        assert_eq!((plain(&margin).as_deref(), beside(&margin)), (Some("cut > 400 ms"), None));
+        assert_eq!((plain(&margin).as_deref(), beside(&margin)), (Some("partition > 400 ms"), None));
         margin = margin.without_safe_size();
         margin.beside =
             vec![OtherFault { fault: "pause".to_owned(), size: Some(Span::from_millis(5_500).0) }];

@@ -91,9 +91,9 @@ fn label(other: &OtherHarm<'_>) -> Label {
 
 fn cause(family: FaultFamily, other: &OtherHarm<'_>) -> String {
     if let Some(stall) = other.stall.filter(|_| other.margin.is_none_or(|(it, _)| it.fault.is_some())) {
-        return format!("{stall} after a server's {}", family.word());
+        return format!("{stall} after a server's {}", family.label());
     }
-    let Some((found, _)) = other.margin else { return format!("{}, of unknown size", family.word()) };
+    let Some((found, _)) = other.margin else { return format!("{}, of unknown size", family.label()) };
     match margin::plain(found) {
         None => NO_FAULT.to_owned(),
         Some(text) if family == FaultFamily::LateWrite => format!("{text} from the data too"),

@@ -166,7 +166,7 @@ impl<'a> ShortGrid<'a> {
                 let names = Vec::from_iter(all.iter().filter(|it| it.1 == **cause).map(|it| it.0));
                 let whose =
                     if causes.len() > 1 { format!("for {}, ", without_twins(&names)) } else { String::new() };
-                lines.push((family.word(), format!("{whose}{cause}")));
+                lines.push((family.label(), format!("{whose}{cause}")));
             }
         }
         lines

@@ -78,23 +78,25 @@ fn of_table(table: &GridTable, width: usize) -> String {
     text
 }
 
-/// Draws the short grid. If room is short, the names are broken.
+/// Draws the short grid with a row for each lock. If that is too wide, each lock gets a column.
 pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
-    let names = |room| {
-        let names = grid.labels.iter().map(|label| broken_at_hyphens(label, room, Style::new()));
-        Vec::from_iter([Lines::new()].into_iter().chain(names))
-    };
-    let mut block = vec![names(usize::MAX)];
+    let names = grid.labels.iter().map(|label| vec![(label.clone(), Style::new())]);
+    let mut block = vec![Vec::from_iter([Lines::new()].into_iter().chain(names))];
     for (family, cells) in &grid.columns {
         let cells = cells.iter().map(|cell| vec![(cell.text.clone(), style(cell.tone))]);
-        block.push([vec![(family.word().to_owned(), HEAD)]].into_iter().chain(cells).collect());
+        block.push([vec![(family.label().to_owned(), HEAD)]].into_iter().chain(cells).collect());
     }
     let outages = (0..grid.locks.len()).map(|row| vec![(grid.outage_text(row), Style::new())]);
     block.push([vec![(OUTAGE.to_owned(), HEAD)]].into_iter().chain(outages).collect());
-    if needed(block.iter()) > width {
-        block[0] = names(width.saturating_sub(needed(block[1..].iter()) + GAP).max(NAME_WIDTH));
+    if needed(block.iter()) <= width {
+        return draw(&block);
     }
-    draw(&block)
+    let line = |column: &Vec<Lines>| {
+        let mut cells = column.iter().map(|lines| lines.first().cloned().unwrap_or_default());
+        let label = cells.next().expect("a column has a heading");
+        TableLine::Cells(label, cells.map(|(text, style)| (text.trim_start().to_owned(), style)).collect())
+    };
+    format!("\n{}", lock_columns(&Vec::from_iter(block.iter().map(line)), width))
 }
 
 /// A line of a table with a column for each lock.

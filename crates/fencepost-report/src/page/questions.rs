@@ -69,6 +69,17 @@ impl<'a> RowAnswer<'a> {
     }
 }
 
+/// The models that failed while their real system did not, or the other way round.
+fn disagreeing_models<'a>(answers: &[RowAnswer<'a>]) -> Vec<&'a str> {
+    let differs = |model: &&RowAnswer<'a>| {
+        let real = answers
+            .iter()
+            .find(|it| it.row.head.variant.strip_prefix("real-") == Some(&model.row.head.variant));
+        real.is_some_and(|real| real.cell.failures.is_empty() != model.cell.failures.is_empty())
+    };
+    answers.iter().filter(differs).map(|model| &*model.row.head.variant).collect()
+}
+
 /// `None` if there are no such scenarios.
 pub(super) fn html(report: &ReportContext<'_>) -> Option<Html> {
     let all = questions(report);
@@ -79,6 +90,7 @@ pub(super) fn html(report: &ReportContext<'_>) -> Option<Html> {
                 code { (row.head.variant) } " "
                 a class=(class(*tone)) href=[(!cell.failures.is_empty()).then(|| format!("#{}", anchor(cell)))] { (text) }
             } }
+            @for model in disagreeing_models(answers) { dd.open { "The model " code { (model) } " and its real system disagree in these runs. Trust the real one." } }
             @if !scenario.cure.is_empty() { dd.aside { "Prevented by: " (scenario.cure) } }
         } }
     })

@@ -93,7 +93,7 @@ fn violation(property: &str) -> StoredViolation {
         event: 1,
         lasted: None,
         sentence: "owner <i>c1</i> & another".to_owned(),
-        excuse: "outside the claims: bounded pause".to_owned(),
+        excuse: "outside its assumptions: bounded pause".to_owned(),
     }
 }
 

@@ -6,8 +6,8 @@ use super::recorded_run::RecordedRun;
 use crate::formatting::counted;
 use crate::width::one_line;
 use fencepost_model::{
-    Call, ClientEvent, Event, EventKind, Evidence, Fault, Instant, PacketFault, ProcessId, ProcessRole, Span,
-    TraceEvent, WorldEvent,
+    Call, ClientEvent, EndReason, Event, EventKind, Evidence, Fault, Instant, PacketFault, ProcessId,
+    ProcessRole, Span, TenureEvent, TraceEvent, WorldEvent,
 };
 
 /// The most rows, and how many of them come from the beginning of the story.
@@ -35,10 +35,11 @@ pub(super) fn lines(run: &RecordedRun<'_>) -> Vec<String> {
     if !run.history.iter().any(|it| matches!(it.kind, EventKind::Trace(TraceEvent::Command { .. }))) {
         return Vec::new();
     }
-    let (from, until) = period(run);
+    let focus = Focus::of(run, 0);
+    let (from, until) = period(run, &focus);
     let mut rows = Vec::new();
     let events = run.history.iter().enumerate().filter(|(_, it)| (from..=until).contains(&it.at));
-    events.for_each(|(index, event)| add(&mut rows, run, index, event));
+    events.for_each(|(index, event)| add(&mut rows, run, &focus, index, event));
     let holders = Vec::from_iter(rows.iter().filter(|row| row.server.is_none()).map(|row| row.client));
     rows.retain(|row| {
         let is_bystander = run.roster.processes[row.client.index()].role == ProcessRole::Probe
@@ -69,8 +70,7 @@ pub(super) fn lines(run: &RecordedRun<'_>) -> Vec<String> {
 }
 
 /// The time from just before the first grant of the story to the violation.
-fn period(run: &RecordedRun<'_>) -> (Instant, Instant) {
-    let focus = Focus::of(run, 0);
+fn period(run: &RecordedRun<'_>, focus: &Focus) -> (Instant, Instant) {
     let (from, until) =
         (if focus.tenures.is_empty() { Instant::START } else { focus.window.0 }, focus.window.1);
     let (from, until) = match run.main_violation().map(|(_, it)| (&it.evidence, it.at)) {
@@ -84,7 +84,7 @@ fn period(run: &RecordedRun<'_>) -> (Instant, Instant) {
     (run.history.iter().rfind(is_acquire).map_or(from, |it| it.at).min(from - LONG_DELAY), until)
 }
 
-fn add<'a>(rows: &mut Vec<Row<'a>>, run: &RecordedRun<'a>, index: usize, event: &'a Event) {
+fn add<'a>(rows: &mut Vec<Row<'a>>, run: &RecordedRun<'a>, focus: &Focus, index: usize, event: &'a Event) {
     let row = |client, server, name, text| Row {
         at: event.at,
         client,
@@ -97,8 +97,11 @@ fn add<'a>(rows: &mut Vec<Row<'a>>, run: &RecordedRun<'a>, index: usize, event: 
     };
     match &event.kind {
         EventKind::Client(ClientEvent::BeliefStarted { tag, lock, .. }) => {
-            let text =
-                format!("tells {} that it holds {}", run.roster.owner(tag.owner), run.roster.lock(*lock));
+            let text = format!(
+                "reports that {} holds {}",
+                run.roster.owner_label(tag.owner),
+                run.roster.lock(*lock)
+            );
             rows.push(row(run.roster.process_of(tag.owner), None, "", text));
         }
         EventKind::Trace(TraceEvent::Printed { process, line }) => {
@@ -111,8 +114,13 @@ fn add<'a>(rows: &mut Vec<Row<'a>>, run: &RecordedRun<'a>, index: usize, event: 
             let remark =
                 |what: &str| if fate.is_empty() { String::new() } else { format!(" [{what} {fate}]") };
             if run.roster.processes[source.index()].role != ProcessRole::Server {
+                let effect = if ends_held_lock(run, focus, index) {
+                    " [DELETES a lock that is still held]"
+                } else {
+                    ""
+                };
                 return rows.push(Row {
-                    remark: remark("command"),
+                    remark: remark("command") + effect,
                     ..row(*source, Some(*target), name, text.to_string())
                 });
             }
@@ -135,6 +143,19 @@ fn add<'a>(rows: &mut Vec<Row<'a>>, run: &RecordedRun<'a>, index: usize, event: 
         }
         _ => {}
     }
+}
+
+/// Whether the command that arrives with this event removes a lock on which its holder still relies. Only a simulated
+/// server shows that.
+fn ends_held_lock(run: &RecordedRun<'_>, focus: &Focus, index: usize) -> bool {
+    let is_effect = |event: &&Event| !matches!(event.kind, EventKind::Trace(_));
+    run.history[index + 1..].iter().take_while(is_effect).any(|event| match event.kind {
+        EventKind::Tenure(TenureEvent::Gone { tenure, reason, .. }) if reason != EndReason::Expired => {
+            event.at == run.history[index].at
+                && focus.timeline.believed_at(index).any(|it| it.tenure == tenure)
+        }
+        _ => false,
+    })
 }
 
 /// Says what is unusual about a message. `None` if it only leaves, and no fault hits it.

@@ -3,8 +3,10 @@
 use crate::formatting::{distinct, in_words, list};
 use fencepost_model::{Link, MachineDisk, Plan, Span};
 
-pub(super) fn sentences(plan: &Plan) -> Vec<String> {
-    let links = &plan.network.links;
+/// Leaves out the links of clients that the story is not about.
+pub(super) fn sentences(plan: &Plan, is_bystander: impl Fn(&str) -> bool) -> Vec<String> {
+    let is_told = |link: &&Link| !is_bystander(&link.from) && !is_bystander(&link.to);
+    let links = Vec::from_iter(plan.network.links.iter().filter(is_told).cloned());
     let period = |link: &Link| (link.since, link.latency);
     let of_period = |(since, latency): (Option<Span>, Span)| {
         let same = Vec::from_iter(links.iter().filter(|link| period(link) == (since, latency)));

@@ -168,7 +168,7 @@ impl Focus {
     pub fn bystanders<'a>(&self, roster: &'a Roster) -> Vec<&'a str> {
         let all = (0..roster.owners.len() as u32).map(OwnerId);
         let others = all.filter(|owner| !self.owners.contains(owner) && !self.left_out.contains(owner));
-        others.map(|owner| roster.owner(owner)).collect()
+        others.map(|owner| roster.owner_label(owner)).collect()
     }
 }
 

@@ -64,7 +64,7 @@ fn violation_headline<'a>(property: &'a str, evidence: &Evidence) -> &'a str {
         property_name::EXCLUSIVE_EFFECT if at_provider => "A job was done after the lock had been lost",
         property_name::EXCLUSIVE_EFFECT => "A write went through after the lock had been lost",
         property_name::EXCLUSIVE_GRANT => "The lock was given to two clients at once",
-        property_name::EXCLUSIVE_BELIEF => "Two clients thought that they held the lock",
+        property_name::EXCLUSIVE_BELIEF => "Mutual exclusion was violated: two clients held the lock",
         property_name::CAPACITY => "More clients held a permit than the semaphore has",
         property_name::STABLE_READ => "The data changed while a client read it",
         property_name::FENCING => "A newer holder did not get a larger token",
@@ -95,7 +95,7 @@ mod tests {
         let mut judgement = testing::judgement();
         assert_eq!(headline(&judgement, None), "A write went through after the lock had been lost");
         judgement.properties.retain(|report| report.property == property_name::EXCLUSIVE_BELIEF);
-        assert_eq!(headline(&judgement, None), "Two clients thought that they held the lock");
+        assert_eq!(headline(&judgement, None), "Mutual exclusion was violated: two clients held the lock");
         judgement.properties.clear();
         assert_eq!(headline(&judgement, None), "Nothing went wrong in this run");
     }

@@ -48,6 +48,7 @@ fn head(replayed: &Replayed) -> Html {
 fn story(replayed: &Replayed) -> Html {
     let sentences = narrative_of(replayed);
     html! {
+        (super::cause_in_a_page(&recorded_run::RecordedRun::of(replayed)))
         @if let Some(scenario) = &replayed.scenario {
             p.note { strong { (scenario.title) } ". " (format::sentence(&scenario.about)) }
         }

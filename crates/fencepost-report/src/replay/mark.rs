@@ -114,7 +114,7 @@ impl Marker<'_> {
         };
         Some(match self.focus.lane(owner) {
             Some(lane) => Mark::new(lane, text),
-            None => Mark::new(Lane::Service, format!("{} {text}", self.run.roster.owner(owner))),
+            None => Mark::new(Lane::Service, format!("{} {text}", self.run.roster.owner_label(owner))),
         })
     }
 
@@ -126,7 +126,7 @@ impl Marker<'_> {
         if let Some(late) = self.focus.late_request(index) {
             return Some(Mark::new(
                 Lane::Service,
-                format!("late {} of {}", late.label, self.run.roster.owner(late.owner)),
+                format!("late {} of {}", late.label, self.run.roster.owner_label(late.owner)),
             ));
         }
         let in_window = self.focus.is_in_window(event) || self.every_event;
@@ -163,7 +163,7 @@ impl Marker<'_> {
     }
 
     fn tenure(&self, event: &TenureEvent) -> String {
-        let name = |tag: &OpTag| self.run.roster.owner(tag.owner);
+        let name = |tag: &OpTag| self.run.roster.owner_label(tag.owner);
         let (node, text) = match event {
             TenureEvent::Granted { tenure, node, tag, token, .. } => {
                 (node, format!("grants #{} to {}{}", tenure.0, name(tag), with_token(*token)))
@@ -211,7 +211,7 @@ impl Marker<'_> {
             ClientEvent::Misbehaved { owner: id, finding } => {
                 let text = format!("the lock's code {}", sentence::finding(finding));
                 let lane = id.and_then(|id| self.focus.lane(id)).map_or(Lane::Service, |_| Lane::Across);
-                let who = id.map(|id| format!("{}: ", self.run.roster.owner(id))).unwrap_or_default();
+                let who = id.map(|id| format!("{}: ", self.run.roster.owner_label(id))).unwrap_or_default();
                 Some(Mark::new(lane, who + &text))
             }
         }
@@ -267,7 +267,7 @@ impl Marker<'_> {
         match self.focus.lane(tag.owner) {
             Some(lane) => Mark { lane, glyph: Some('├'), text, answer: Some(answer), remark },
             None => {
-                let text = format!("{} {text}: {answer}", self.run.roster.owner(tag.owner));
+                let text = format!("{} {text}: {answer}", self.run.roster.owner_label(tag.owner));
                 Mark { remark, ..Mark::new(Lane::Resource, text) }
             }
         }

@@ -1,5 +1,6 @@
 //! Describes one run: a diagram with a lane per participant, an account in prose, and the verdicts.
 
+mod cause;
 mod commands;
 mod conditions;
 mod event_words;
@@ -83,12 +84,18 @@ pub(crate) fn story_in_a_page(replayed: &Replayed, limits: StepLimits) -> String
     let run = recorded_run::RecordedRun::of(replayed);
     let more = "`fencepost replay` with `--html` shows more.";
     let story = maud::html! {
+        (cause_in_a_page(&run))
         (stepper::stepper(&run, limits, more))
         ol.events { @for sentence in narrative_of(replayed) { li { (crate::page::format::sentence(&sentence)) } } }
         (commands_in_a_page(&run))
         noscript { (figure::first_screen_named(replayed, &format!("run-{:08x}", replayed.result.digest >> 32))) }
     };
     story.into_string()
+}
+
+fn cause_in_a_page(run: &recorded_run::RecordedRun<'_>) -> maud::Html {
+    let cause = cause::sentences(run).join(" ");
+    maud::html! { @if !cause.is_empty() { p.cause { (crate::page::format::sentence(&cause)) } } }
 }
 
 const COMMANDS: &str = "Commands and replies, in the order in which they arrived";
@@ -104,7 +111,10 @@ pub(crate) fn account_and_diagram(replayed: &Replayed, options: &ReplayOptions) 
 }
 
 fn account(replayed: &Replayed, options: &ReplayOptions) -> String {
-    narrative_of(replayed).iter().map(|it| wrapped("", "  ", it, options.width.min(TEXT))).collect()
+    let width = options.width.min(TEXT);
+    let cause = cause::sentences(&recorded_run::RecordedRun::of(replayed)).join(" ");
+    let cause = (!cause.is_empty()).then(|| wrapped("", "", &cause, width) + "\n");
+    cause.into_iter().chain(narrative_of(replayed).iter().map(|it| wrapped("", "  ", it, width))).collect()
 }
 
 /// The lanes of a run, and the commands of a real system.

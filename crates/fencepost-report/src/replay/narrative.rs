@@ -41,7 +41,13 @@ pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
     if more > 0 {
         sentences.push(format!("{} more events are left out.", thousands(more as u64)));
     }
-    sentences.extend(run.plan.into_iter().flat_map(super::conditions::sentences));
+    let is_bystander = |name: &str| {
+        let is_client =
+            |process: &ProcessId| run.roster.processes[process.index()].role == ProcessRole::Client;
+        let client = run.process_named(name).filter(is_client);
+        client.is_some_and(|client| focus.owners.iter().all(|owner| run.roster.process_of(*owner) != client))
+    };
+    sentences.extend(run.plan.into_iter().flat_map(|plan| super::conditions::sentences(plan, is_bystander)));
     sentences.extend(super::total_loss::total_loss(run));
     sentences.extend(super::server_account::sentences(run));
     sentences
@@ -70,7 +76,7 @@ impl Narrator<'_> {
         if let Some(late) = self.focus.late_request(index) {
             let request = format!(
                 "A request of {}'s {}, sent at {},",
-                self.run.roster.owner(late.owner),
+                self.run.roster.owner_label(late.owner),
                 late.label,
                 late.sent.in_seconds()
             );
@@ -130,11 +136,8 @@ impl Narrator<'_> {
                 let is_first = self.ended_leases.insert(*tenure);
                 let owner = self.believer(*tenure, index)?;
                 is_first.then(|| {
-                    let predicate = format!(
-                        "ended at {when}, but {} still thought that it held the lock",
-                        self.owner(owner)
-                    );
-                    (format!("The lease of #{}", tenure.0), predicate)
+                    let predicate = format!("ended at {when}, but it still thought that it held the lock");
+                    (format!("The lease of {}", self.owner(owner)), predicate)
                 })
             }
             // Skip the server's side of a release, because the owner's side is already described.
@@ -157,7 +160,10 @@ impl Narrator<'_> {
                 let server =
                     self.run.has_several_servers().then(|| format!(" on {}", self.run.roster.process(*node)));
                 let at_node = server.unwrap_or_default();
-                Some((format!("Tenure #{}", tenure.0), format!("{what}{at_node} at {when}")))
+                Some((
+                    format!("The lock of {}", self.owner(self.focus.owner_of(*tenure)?)),
+                    format!("{what}{at_node} at {when}"),
+                ))
             }
             _ => None,
         }
@@ -194,13 +200,14 @@ impl Narrator<'_> {
                 let late = (at.since(granted) > LONG_DELAY)
                     .then(|| format!(", granted at {}", granted.in_seconds()));
                 let (lock, late) = (self.run.roster.lock(*lock), late.unwrap_or_default());
-                let token = with_token(*token);
+                let details = format!("{}{late}", with_token(*token));
+                let details = details.strip_prefix(", ").map(|it| format!(" ({it})")).unwrap_or_default();
                 let what = match mode {
                     Mode::Exclusive => "the lock",
                     Mode::Shared => "the read lock",
                     Mode::Permit => "a permit of",
                 };
-                let predicate = format!("got {what} `{lock}` at {when} (tenure #{}{token}{late})", tenure.0);
+                let predicate = format!("got {what} `{lock}` at {when}{details}");
                 Some((self.owner(tag.owner), predicate))
             }
             ClientEvent::BeliefEnded { tenure, why } => {
@@ -334,7 +341,7 @@ impl Narrator<'_> {
     }
 
     fn owner(&self, owner: OwnerId) -> String {
-        self.run.roster.owner(owner).to_owned()
+        self.run.roster.owner_label(owner).to_owned()
     }
 }
 
@@ -348,12 +355,11 @@ mod tests {
         assert_eq!(
             sentences(&testing::TestRun::default().recorded()),
             [
-                "c1.1 got the lock `orders` at 7.413s (tenure #1, token 1), then was paused at 7.415s for 3.000s, \
-                 1.003s past its lease.",
-                "The lease of #1 ended at 9.412s, but c1.1 still thought that it held the lock.",
-                "c2.1 got the lock `orders` at 9.431s (tenure #2, token 2), then wrote at 9.441s.",
-                "c2.1 released the lock at 9.900s.",
-                "c1.1 wrote at 10.416s, after its lease had ended, then released the lock at 10.502s.",
+                "c1 got the lock `orders` at 7.413s (token 1), then was paused at 7.415s for 3.000s, 1.003s past its lease.",
+                "The lease of c1 ended at 9.412s, but it still thought that it held the lock.",
+                "c2 got the lock `orders` at 9.431s (token 2), then wrote at 9.441s.",
+                "c2 released the lock at 9.900s.",
+                "c1 wrote at 10.416s, after its lease had ended, then released the lock at 10.502s.",
             ]
         );
     }

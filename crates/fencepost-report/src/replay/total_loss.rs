@@ -17,7 +17,7 @@ pub(super) fn total_loss(run: &RecordedRun<'_>) -> Option<String> {
         let (made, kept) = sums(run.history, &mut |_| 1);
         (made > kept).then(|| (counted(made as u64, noun), made - kept))
     };
-    let overwritten = |noun| missing(noun).map(|(all, lost)| format!("late writes undid {lost} of {all}"));
+    let overwritten = |noun| missing(noun).map(|(all, lost)| format!("delayed writes undid {lost} of {all}"));
     let repeated = |noun, verb| {
         let jobs = jobs(run.history);
         let (times, distinct) = (jobs.len(), BTreeSet::from_iter(jobs).len());

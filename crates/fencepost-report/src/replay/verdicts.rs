@@ -1,6 +1,7 @@
 //! Describes the verdicts on a replayed run.
 
 use super::recorded_run::RecordedRun;
+use crate::formatting::in_words;
 use crate::paint::{BAD, GOOD, MUTED, UNCLEAR, paint};
 use crate::sentence;
 use crate::width::{TEXT, wrapped};
@@ -71,6 +72,9 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Strin
         replayed.scenario.as_ref().is_some_and(|it| it.expect.is_always(property) && it.repeats_one_run());
     let why = match violation.standing {
         Standing::NotClaimed if is_required => "Why: this file requires the property".to_owned(),
+        Standing::NotClaimed => {
+            format!("Why: {}; {}", unpromised_cause(replayed), sentence::standing(&violation.standing))
+        }
         ref standing => format!(
             "Why: {}{}",
             standstill(replayed, violation).unwrap_or_default(),
@@ -81,6 +85,13 @@ fn violated(replayed: &Replayed, property: &str, violation: &Violation) -> Strin
         + &wrapped("  ", "  ", &text, TEXT)
         + &wrapped("  ", "  ", &why, TEXT)
         + "\n"
+}
+
+/// The cause of a violation for which the lock states no assumption that could be named.
+fn unpromised_cause(replayed: &Replayed) -> String {
+    let work = in_words(replayed.plan.workload.hold.max());
+    let without_fault = || format!("no fault was needed, with work of up to {work}");
+    super::cause::faults(&RecordedRun::of(replayed)).unwrap_or_else(without_fault)
 }
 
 /// Names the pause or the sleep in which a holder could neither renew nor finish, as the beginning of a sentence.

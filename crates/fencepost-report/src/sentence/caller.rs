@@ -7,7 +7,7 @@ pub(super) fn sentence(violation: &Violation, call: &str, roster: &Roster) -> St
     let Evidence::Caller { flaw, lock, owner, since, bound, .. } = violation.evidence else {
         return String::new();
     };
-    let (lock, owner, began) = (roster.lock(lock), roster.owner(owner), since.in_seconds());
+    let (lock, owner, began) = (roster.lock(lock), roster.owner_label(owner), since.in_seconds());
     let [took, bound] = [violation.at.since(since), bound].map(in_words);
     let call = format!("{owner}'s {call} of `{lock}` (started at {began})");
     let unused = format!("nobody used `{lock}` for {took} from {began} on, but {owner} asked in vain");

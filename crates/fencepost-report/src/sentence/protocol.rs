@@ -10,7 +10,7 @@ pub(super) fn flaw(flaw: ProtocolFlaw) -> String {
             format!("answered in term {term}, after it had moved on to term {promised}")
         }
         ProtocolFlaw::ForgotVote { term } => {
-            format!("forgot in a restart what it had promised in term {term}")
+            format!("forgot in a restart what it had guaranteed in term {term}")
         }
         ProtocolFlaw::LedWithoutMajority { term, votes } => {
             format!("led in term {term}, but only {votes} of the servers had voted for it, itself included")

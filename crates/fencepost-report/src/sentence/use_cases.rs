@@ -17,15 +17,16 @@ pub(super) fn sentence(property: &str, evidence: &Evidence, roster: &Roster) -> 
             format!("{owners} {had} a permit of `{lock}` at the same time, but it has only {permits}")
         }
         Evidence::ChangedRead { lock, reader, writer, .. } => {
-            let (lock, reader, writer) = (roster.lock(*lock), roster.owner(*reader), roster.owner(*writer));
+            let (lock, reader, writer) =
+                (roster.lock(*lock), roster.owner_label(*reader), roster.owner_label(*writer));
             format!("{writer} changed the data under `{lock}` between two reads of {reader}")
         }
         Evidence::HalfDone { owner, at, .. } if roster.use_case.is_some_and(UseCase::has_cancellations) => {
-            format!("{} charged it at {}", roster.owner(*owner), at.in_seconds())
+            format!("{} charged it at {}", roster.owner_label(*owner), at.in_seconds())
         }
         Evidence::HalfDone { owner, at, .. } => format!(
             "{} booked one side of a transfer at {}, and never the other",
-            roster.owner(*owner),
+            roster.owner_label(*owner),
             at.in_seconds()
         ),
         Evidence::MissedJob { job, due } if roster.use_case == Some(UseCase::ClaimFirst) => {

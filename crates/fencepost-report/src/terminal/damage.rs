@@ -15,7 +15,7 @@ const DAMAGE: &[(&str, &str)] = &[
     (NO_LOST_UPDATE, "lost updates"),
     (COMPLETE, "work undone"),
     (NO_SKIPPED_JOB, "skipped jobs"),
-    (EXCLUSIVE_EFFECT, "late writes"),
+    (EXCLUSIVE_EFFECT, "delayed writes"),
     (STABLE_READ, "torn reads"),
     (CAPACITY, "over capacity"),
     (DEADLOCK_FREE, "deadlock"),

@@ -222,7 +222,7 @@ impl LockAnswer {
             self.stopped.then(|| "the search was stopped before its end".to_owned()),
             (runs < planned && needs_all).then(|| {
                 format!(
-                    "only {runs} of {planned} fixed worlds were run; search longer with `--effort` or `--for`"
+                    "only {runs} of {planned} fixed scenarios were run; search longer with `--effort` or `--for`"
                 )
             }),
             (!missing.is_empty() && needs_all).then(|| {

@@ -33,18 +33,22 @@ impl LockAnswer {
     /// The answer with its reason. Data is safe only if the data sheet promises that under any fault, and the runs agree.
     pub(super) fn data_safety(&self) -> (Safety, String) {
         let broken = self.broken.iter().flat_map(|it| it.also.iter().chain([&it.property]));
-        let not_safe = |harm, by: &str| {
-            (Safety::NotSafe(harm), format!("your data is not safe with it: {} {by}", deed(harm)))
-        };
         if let Some(harm) =
             broken.map(|it| Harm::of_property(it)).filter(|it| self.puts_data_at_risk(*it)).min()
         {
-            return not_safe(harm, "because of a bug");
+            return (
+                Safety::NotSafe(harm),
+                format!("your data is not safe with it: {} because of a bug", deed(harm)),
+            );
         }
         let limits = || self.limits.iter().filter(|limit| !is_own_duplicate(limit));
         if let Some(harm) = limits().map(LimitReport::harm).filter(|it| self.puts_data_at_risk(*it)).min() {
-            let faults = distinct(limits().filter(|it| it.harm() == harm).map(|it| &it.fault));
-            return not_safe(harm, &format!("after {}", some_of(faults)));
+            let worst = || limits().filter(|it| it.harm() == harm);
+            let faults = some_of(distinct(worst().map(|it| &it.fault)));
+            let cures = distinct(worst().map(|it| &*it.cure)).join("; ");
+            let text =
+                format!("by design, it does not protect your data against {faults}. The cure: {cures}");
+            return (Safety::NotSafe(harm), text);
         }
         let spared = match self.limits.iter().any(is_own_duplicate) {
             true => "only a holder's own write that arrived twice damaged it",
@@ -55,7 +59,7 @@ impl LockAnswer {
             _ if !self.unclear().is_empty() || self.partition.is_some() => {
                 "the search is not complete".to_owned()
             }
-            None => format!("{spared}, but no data sheet makes a promise about it"),
+            None => format!("{spared}, but the lock states no guarantee about it"),
             Some(assumed @ ([] | [Assumption::NoLossOrDuplicate])) => {
                 let (runs, gate) = (counted(self.coverage.runs, "run"), self.gate.meaning());
                 let needs = if self.gate.checks_versions() { "" } else { NEEDS };

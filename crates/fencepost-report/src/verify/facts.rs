@@ -23,19 +23,21 @@ impl LockAnswer {
         let (name, broken) =
             (&self.name, self.broken.iter().flat_map(|it| it.also.iter().chain([&it.property])));
         match (std::collections::BTreeSet::from_iter(broken).len(), self.partition) {
-            (count @ 1.., _) => format!("{name} breaks {}", counted(count as u64, "promise")),
+            (count @ 1.., _) => format!("{name} breaks {}", counted(count as u64, "guarantee")),
             _ if self.has_failed() => {
                 format!("the settings of {name} defeat themselves: {}", self.contradictions.join("; "))
             }
-            _ if !self.unclear().is_empty() => format!("it is not known whether {name} keeps its promises"),
+            _ if !self.unclear().is_empty() => format!("it is not known whether {name} keeps its guarantees"),
             (_, Some(part)) => {
-                format!("{name} broke no promise in part {part}; `fencepost merge` judges the whole")
+                format!("{name} broke no guarantee in part {part}; `fencepost merge` judges the whole")
             }
             _ if !self.coverage.accepted.is_empty() => format!(
                 "no new bug was found: {name} has {}",
                 counted(self.coverage.accepted.len() as u64, "accepted finding")
             ),
-            (_, None) => format!("no bug was found: {name} kept its promises in every run"),
+            (_, None) => {
+                format!("No bug found in {}: {name} kept its guarantees.", counted(self.coverage.runs, "run"))
+            }
         }
     }
 
@@ -43,7 +45,7 @@ impl LockAnswer {
         let simulated = roughly(Span::from_millis(1).saturating_mul(self.coverage.simulated_millis));
         let inside = match self.settings.is_empty() {
             true => String::new(),
-            false => format!(", {} inside its claims", thousands(self.coverage.inside.runs)),
+            false => format!(", {} within its assumptions", thousands(self.coverage.inside.runs)),
         };
         let cut = match self.coverage.cut_short {
             0 => String::new(),
@@ -51,7 +53,7 @@ impl LockAnswer {
         };
         format!(
             "{} · {}{cut}{inside} · {simulated} simulated",
-            counted(self.coverage.worlds, "world"),
+            counted(self.coverage.worlds, "random scenario"),
             counted(self.coverage.runs, "run")
         )
     }
@@ -59,8 +61,8 @@ impl LockAnswer {
     /// Says when the promises count that no data sheet describes: a lead, and the conditions.
     fn assumptions(&self) -> (&'static str, String) {
         let (stated, usual) = (
-            "it is checked against the promises of its file, as long as",
-            "no data sheet says when this lock excludes, so it is checked against the usual promises of a lease lock, as long as",
+            "it is checked against the guarantees of its file, as long as",
+            "this lock states no guarantees, so it is checked against the usual guarantees of a lease lock, as long as",
         );
         match &self.tolerates {
             Some(faults) if faults.is_empty() => {
@@ -113,12 +115,12 @@ impl LockAnswer {
             let unseen = self.possible_reports.difference(&coverage.reported);
             let unseen = list(unseen.map(|it| format!("{} (`{}`)", it.meaning(), it.word())));
             all.extend([
-                facts("Promises", "", promises.collect()),
+                facts("Checked", "", promises.collect()),
                 facts("Faults", "", names(&faults, true)),
                 facts("Reached", "", names(&reached, true)),
                 facts(
                     "Untested",
-                    "these occurred only in runs that could not have broken a promise:",
+                    "these occurred only in runs that could not have broken a guarantee:",
                     names(&[faults, reached].concat(), false),
                 ),
                 facts(

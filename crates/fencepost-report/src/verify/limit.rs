@@ -11,7 +11,7 @@ use fencepost_sweep::Harm;
 use fencepost_verify::{Coverage, Limit};
 use serde::{Deserialize, Serialize};
 
-pub(super) const LIMITS: &str = "these are no bugs, because the lock does not promise to prevent them. A size says where the promise ends, and what the saved run has; `compare` measures margins";
+pub(super) const LIMITS: &str = "these are no bugs, because the lock gives no guarantee against them. A size says where the guarantee ends, and what the saved run has; `compare` measures margins";
 const NOT_KNOWN: &str = "not stored";
 
 #[derive(Clone, Debug, Serialize, Deserialize)]

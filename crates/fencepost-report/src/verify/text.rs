@@ -8,7 +8,6 @@ use crate::formatting::list;
 use crate::paint::{BAD, COMMAND, GOOD, HEAD, UNCLEAR, paint};
 use crate::width::{TEXT, wrapped};
 use anstyle::Style;
-use fencepost_job::Safety;
 
 const MARGIN: &str = "          ";
 
@@ -32,15 +31,12 @@ pub fn text(answer: &LockAnswer) -> String {
         (false, _) => (BAD, "FAILED"),
         (_, false) => (UNCLEAR, "UNCLEAR"),
         _ if answer.partition.is_some() => (HEAD, "PART"),
-        _ => (GOOD, "HELD"),
+        _ => (GOOD, "PASSED"),
     };
-    let (safety, why) = answer.data_safety();
-    let data = match safety {
-        Safety::Safe => rows(GOOD, "SAFE", &[why]),
-        Safety::NotSafe(_) => rows(BAD, "UNSAFE", &[why]),
-        Safety::NotKnown => rows(UNCLEAR, "UNKNOWN", &[why]),
-    };
-    format!("{}\n\n{}{data}", text.trim_end(), rows(style, word, &[answer.headline()]))
+    let verdict = rows(style, word, &[answer.headline()]);
+    let mut about_data = answer.data_safety().1 + ".";
+    about_data[..1].make_ascii_uppercase();
+    format!("{}\n\n{verdict}{}", text.trim_end(), wrapped(MARGIN, MARGIN, &about_data, TEXT))
 }
 
 /// The table of limits.  

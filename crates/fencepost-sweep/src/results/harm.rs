@@ -99,7 +99,7 @@ pub enum Story {
     Harm(Harm),
     /// The run that fails just beyond the margin.
     Margin,
-    /// The run just beyond the margin from which too many clients think that they hold the lock. `exclusion` can begin
+    /// A run a little beyond the margin from which too many clients think that they hold the lock. `exclusion` can begin
     /// sooner, with a second grant after the first holder has stopped.
     TwoHolders,
 }

@@ -437,7 +437,7 @@ mod tests {
             assert_eq!((property.first, property.first_unclear.as_ref().map(|it| it.0)), (Some(4), Some(4)));
             assert_eq!(property.first_panic, Some((4, "in 4".to_owned())));
             let [standing] = property.standings.as_slice() else {
-                panic!("all violations are inside the claims")
+                panic!("all violations are within its assumptions")
             };
             assert_eq!((standing.runs, standing.example.seed), (3, 4));
             assert_eq!(standing.example.violation.at, Instant(4), "the violation is that of the seed");

@@ -416,7 +416,7 @@ mod tests {
                 event: 3,
                 lasted: None,
                 sentence: "two had it".to_owned(),
-                excuse: "outside the claims".to_owned(),
+                excuse: "outside its assumptions".to_owned(),
             }],
             lost: Some(Finding::Hung),
             ..StoredRun::default()

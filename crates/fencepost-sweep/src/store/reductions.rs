@@ -67,7 +67,7 @@ fn lost_expectations(before: &StoredRow, now: &StoredRow, accepted: &[&str]) -> 
         all.push("`[floor]` is gone".to_owned());
     }
     if new.allows_bug && !old.allows_bug {
-        all.push("the known bugs of the library may now break a promise".to_owned());
+        all.push("the known bugs of the library may now break a guarantee".to_owned());
     }
     all
 }

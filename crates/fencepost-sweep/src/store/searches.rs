@@ -258,7 +258,7 @@ mod tests {
         let (moving, tried) = (|safe| pause(safe).without_safe_size(), Span(20_000));
         assert!(moving(5_000).is_below(&pause(8_000), tried));
         assert!(!moving(9_000).is_below(&pause(8_000), tried));
-        assert!(!pause(1_000).is_below(&moving(8_000), tried), "no size was promised");
+        assert!(!pause(1_000).is_below(&moving(8_000), tried), "no size was guaranteed");
         assert_eq!([8_000, 8_100].map(|floor| moving(8_000).falls_short_of(floor)), [false, true]);
     }
 

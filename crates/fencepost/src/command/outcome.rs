@@ -7,11 +7,12 @@ use super::old_questions::OldQuestions;
 use crate::output::{print, print_data, print_stderr, terminal_width};
 use crate::output_file::{check_writable, save, save_page};
 use crate::output_kind::OutputKind;
+use crate::relative_path::relative_path;
 use fencepost_explore::grid::Grid;
 use fencepost_jobfile::toml_keys::line_of_setting;
 use fencepost_report::ci::RunVerdict;
 use fencepost_report::grid::markdown;
-use fencepost_report::page::{DataSheets, LoadedRun, page};
+use fencepost_report::page::{DataSheets, LoadedRun, PagePlace, page_at};
 use fencepost_report::stored::missing_runs;
 use fencepost_report::{ci, comparison, json};
 use fencepost_sweep::store::{Comparison, Head, StoredRow};
@@ -160,8 +161,26 @@ pub(super) fn write_page(
 ) -> Result<(), Refused> {
     save_page("Report   ", named, folder, || {
         let sheets = DataSheets::of(catalogue, &index(catalogue)?, &loaded.head);
-        Ok(page(loaded, &sheets, against))
+        Ok(page_at(place_of_page(named, folder), loaded, &sheets, against))
     })
+}
+
+/// The place of a page that is written to the file that the user has `named`, or else into the `folder` of its run.
+pub(super) fn place_of_page(named: Option<&Path>, folder: Option<&Path>) -> PagePlace {
+    let absolute = |path: &Path| {
+        let path = Path::new(".").join(path);
+        path.canonicalize().or_else(|_| std::path::absolute(&path)).unwrap_or(path)
+    };
+    let here = absolute(named.and_then(Path::parent).or(folder).unwrap_or(Path::new("")));
+    let way = |from: &Path, to: &Path| {
+        Some(relative_path(from, to)).filter(|way| way != Path::new(".")).unwrap_or_default()
+    };
+    let working_folder = absolute(Path::new(""));
+    PagePlace {
+        to_stored_run: folder.map(|folder| way(&here, &absolute(folder))).unwrap_or_default(),
+        to_working_folder: way(&here, &working_folder),
+        from_working_folder: way(&working_folder, &here),
+    }
 }
 
 /// The results of the random runs.

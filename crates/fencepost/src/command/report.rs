@@ -5,7 +5,7 @@ use crate::output_file::{save, save_page};
 use crate::output_kind::OutputKind;
 use clap::Args;
 use fencepost_report::detection::DetectionResults;
-use fencepost_report::page::{DataSheets, LoadedRun, decision, page, summary};
+use fencepost_report::page::{DataSheets, LoadedRun, decision, page_at, summary};
 use fencepost_sweep::store::find;
 use fencepost_sweep::{Catalogue, Refused, TextFile};
 use std::path::{Path, PathBuf};
@@ -46,7 +46,12 @@ pub(crate) fn report(catalogue: &Catalogue, args: &ReportArgs) -> Result<(), Ref
         };
     }
     save_page("Report   ", args.out.as_deref(), Some(&stored.dir), || {
-        Ok(page(&loaded, &sheets, against.as_ref()))
+        Ok(page_at(
+            super::outcome::place_of_page(args.out.as_deref(), Some(&stored.dir)),
+            &loaded,
+            &sheets,
+            against.as_ref(),
+        ))
     })
 }
 

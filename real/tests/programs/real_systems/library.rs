@@ -41,7 +41,7 @@ fn a_sound_library_passes_with_all_that_it_offers() {
     let project = library("none", &format!("format = 3\noffers = [{offers}]"));
     let output = project.run(&format!("{VERIFY} --jobs 2"));
     assert!(!output.stdout.contains("Left out"), "{}", output.stdout);
-    output.expect(0, &["HELD", "available", "lease-expires", "truthful", "keeps-renewing", "message"]);
+    output.expect(0, &["PASSED", "available", "lease-expires", "truthful", "keeps-renewing", "message"]);
 }
 
 #[test]
@@ -220,7 +220,7 @@ fn no_design_and_no_accepted_name_hides_a_release_that_deletes_any_key() {
 #[ignore = "needs --long, tracing, python3, redis-server"]
 fn each_design_passes_if_its_release_checks_the_owner() {
     for (design, keys) in DESIGNS {
-        library(design, &format!("format = 3\n{keys}")).run(VERIFY).expect(0, &["HELD"]);
+        library(design, &format!("format = 3\n{keys}")).run(VERIFY).expect(0, &["PASSED"]);
     }
 }
 
@@ -279,7 +279,7 @@ fn an_accepted_finding_hides_no_way_for_a_renewal_to_end() {
 #[ignore = "needs --long, tracing, python3, redis-server"]
 fn a_renewal_that_goes_on_after_each_failure_passes() {
     for (design, is_durable) in [("renews-slowly", false), ("renews-by-hash", true)] {
-        silent_library(design, is_durable).run(VERIFY).expect(0, &["HELD"]);
+        silent_library(design, is_durable).run(VERIFY).expect(0, &["PASSED"]);
     }
 }
 

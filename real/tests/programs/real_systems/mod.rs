@@ -14,7 +14,7 @@ mod verify;
 use crate::support::TempProject;
 
 /// The words of `verify` if it has found nothing, with too little effort for a pass.
-const TOO_FEW_RUNS: &str = "fixed worlds were run";
+const TOO_FEW_RUNS: &str = "fixed scenarios were run";
 
 /// A project with the system `real-toy`, whose programs have this bug, and with the scenario `case`. `rest` is the end
 /// of its file, which begins in the table of the variant.

@@ -19,7 +19,7 @@ fn a_race_between_simultaneous_acquires_is_a_finding() {
 fn a_sound_service_passes_only_after_enough_runs() {
     let project = toy("none", "");
     project.run("verify systems/toy.toml --effort 0.025").expect(2, &["no run reached"]);
-    project.run("verify case").expect(0, &["Assumed", "HELD"]);
+    project.run("verify case").expect(0, &["Assumed", "PASSED"]);
 }
 
 #[test]
@@ -106,7 +106,7 @@ fn a_client_that_goes_back_to_a_replaced_leader_is_a_finding() {
         project.run(&format!("verify systems/failover.toml --first --effort {}", effort(0.2, 1.0)))
     };
     verify("keeps-address").expect(1, &["exclusive-belief", "node-1"]);
-    let (code, words) = if crate::support::is_long() { (0, "HELD") } else { (2, super::TOO_FEW_RUNS) };
+    let (code, words) = if crate::support::is_long() { (0, "PASSED") } else { (2, super::TOO_FEW_RUNS) };
     verify("none").expect(code, &[words]);
 }
 
@@ -120,7 +120,7 @@ fn a_system_is_blamed_only_for_the_faults_that_its_file_tolerates() {
         project.run(&format!("verify case --first --effort {}", effort(in_gate, 0.5)))
     };
     verify("no-sync", "'power-cut'", 0.2).expect(1, &["power"]);
-    verify("no-sync", "'kill', 'partition'", 0.2).expect(2, &[super::TOO_FEW_RUNS, "promises of its file"]);
+    verify("no-sync", "'kill', 'partition'", 0.2).expect(2, &[super::TOO_FEW_RUNS, "guarantees of its file"]);
     verify("none", "'power-cut', 'jump'", 0.5).expect(2, &[super::TOO_FEW_RUNS]);
     verify("wall-clock", "'jump'", 0.5).expect(1, &["exclusive-belief"]);
 }

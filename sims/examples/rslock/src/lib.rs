@@ -1,12 +1,10 @@
 //! Tests the published crate rslock on three simulated Redis servers.
 
-use fencepost_io::{
-    AcquireRequest, Acquired, Extended, Grant, Lock, Mono, RedisSystem, Refusal, Released, mono,
-};
+use fencepost_io::{AcquireRequest, Acquired, Extended, Grant, Lock, Mono, Refusal, Released, mono};
 use rslock::LockManager;
 use std::time::{Duration, Instant};
 
-pub fn system() -> RedisSystem {
+pub fn system() -> fencepost_io::RedisSystem {
     fencepost_io::redis(3, |servers| Rslock { manager: LockManager::new(servers.urls), ttl: servers.ttl })
 }
 

@@ -7,7 +7,7 @@ fn a_failed_extension_deletes_the_keys_of_a_valid_lock() {
     };
     let result = verify();
     assert_eq!(result.exit, fencepost::Exit::Unexpected, "{}", result.message);
-    for text in ["exclusive-belief", "EVALSHA (GET, SET)", "EVALSHA (GET, DEL)"] {
+    for text in ["exclusive-belief", "EVALSHA (GET, SET)", "EVALSHA (GET, DEL)", "[DELETES"] {
         assert!(result.message.contains(text), "no {text}: {}", result.message);
     }
     assert_eq!(result.message, verify().message);

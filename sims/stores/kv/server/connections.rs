@@ -72,8 +72,9 @@ impl KvServer {
             match parsed {
                 Ok(words) => commands.push(words),
                 Err(_) => {
-                    return world
-                        .report_not_simulated("the client does not speak the protocol of Redis, or uses TLS");
+                    return world.report_not_simulated(
+                        "the client does not speak the protocol of Redis, or uses TLS",
+                    );
                 }
             }
         }

@@ -11,7 +11,8 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
         Vec::from_iter(report.loaded.rows.iter().map(RowFigures::of_stored).filter(RowFigures::has_floors));
     (!rows.is_empty()).then(|| html! {
         p {
-            "Floors are held against the random runs, without the search. The times are their longest, and the rate "
+            "The limits are those under [floor] in the scenario files. They apply to the random runs, without the search, so "
+            "an outage here can differ from that in the first table. The times are the longest of those runs, and the rate "
             "is their mean. A wait lasts from a client's first acquire until its grant. Waits and jobs count from the first election."
         }
         div.scroll { table.stack {

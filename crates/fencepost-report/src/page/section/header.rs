@@ -8,7 +8,9 @@ use crate::page::{ReportContext, questions};
 use fencepost_sweep::Exit;
 use maud::{Html, html};
 
-const EVERY_HARM: &str = "Every fault and harm";
+const EVERY_HARM: &str = "Every fault and failure";
+const REAL_AND_MODELS: &str = "A name that begins with `real-` stands for the real servers and client. The other locks \
+    are simulated models.";
 
 pub fn title(report: &ReportContext<'_>) -> String {
     format!("fencepost: {}", selection_name(report))
@@ -28,22 +30,23 @@ fn selection_name(report: &ReportContext<'_>) -> String {
 
 /// Renders everything above the first section.
 pub fn header(report: &ReportContext<'_>) -> Html {
-    let (runs, answer) = (thousands(report.loaded.runs()), report.answer());
-    let searched = report.loaded.rows.iter().flat_map(|row| &row.search).map(|search| search.runs).sum();
+    let searched: u64 = report.loaded.rows.iter().flat_map(|row| &row.search).map(|search| search.runs).sum();
+    let (runs, answer) = (report.loaded.runs() + searched, report.answer());
     let short = short_answer(report);
     let verdict = html! { p.verdict { (sentence(&answer.sentences.join(" "))) } };
     let has_shared_designs = report.loaded.shared_table().is_some();
     let full_grid = html! { @if has_shared_designs { (verdict) } (grid::grid(report, short.is_none())) };
     html! {
         header {
-            p.eyebrow { "fencepost report · " (selection_name(report)) " · " (runs) " random runs" @if searched > 0 { ", and " (thousands(searched)) " in the search" } }
+            p.eyebrow { "fencepost report · " (selection_name(report)) " · " (counted(runs, "run")) @if !report.has_real_systems() { " in a deterministic simulator" } }
             @match short.as_ref().and_then(|it| it.verdict.as_ref()) {
                 Some(verdict) => h1 { (verdict.headline) },
                 None => h1 { (answer.headline) @if let Some(word) = answer.word { " " (yes_or_no(word)) } },
             }
             @if let Some(short) = &short { (short.opening()) }
             (warnings(report))
-            @if let Some(short) = &short { (short.html()) }
+            @if let Some(short) = &short { (short.html(report.commands())) }
+            @if report.has_real_systems() { p { (sentence(REAL_AND_MODELS)) } }
             @if !has_shared_designs { (verdict) (questions::html(report).unwrap_or_default()) }
             @for note in report.notes() { p.note { (sentence(&note)) } }
             @if report.loaded.answer.is_some() || !has_shared_designs {
@@ -53,7 +56,7 @@ pub fn header(report: &ReportContext<'_>) -> Html {
                 (full_grid)
             }
             p.note {
-                "The counts are of stress runs, in which faults are placed to do harm. They are not probabilities in "
+                "The counts are of stress runs, in which faults strike at the worst moments. They are not probabilities in "
                 "production"
                 @if !report.has_real_systems() { ", and the servers are " a href="#left-out" { "models" } } "."
             }

@@ -3,16 +3,19 @@
 use crate::formatting::counted;
 use crate::grid::margin;
 use crate::page::ReportContext;
+use crate::page::commands::Commands;
 use fencepost_explore::grid::{Cell, GridLock};
-use fencepost_sweep::store::quoted;
 use maud::{Html, html};
 
 pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let mut scenarios = Vec::new();
     for table in &report.tables {
         for (index, column) in table.columns.iter().enumerate() {
-            let rows: Vec<Html> =
-                table.locks.iter().filter_map(|lock| row(lock, lock.cells[index].as_ref()?)).collect();
+            let rows: Vec<Html> = table
+                .locks
+                .iter()
+                .filter_map(|lock| row(report.commands(), lock, lock.cells[index].as_ref()?))
+                .collect();
             scenarios.extend((!rows.is_empty()).then_some((&column.scenario.title, rows)));
         }
     }
@@ -26,7 +29,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     })
 }
 
-fn row(lock: &GridLock, cell: &Cell) -> Option<Html> {
+fn row(commands: Commands<'_>, lock: &GridLock, cell: &Cell) -> Option<Html> {
     let (found, case) = cell.worst_margin()?;
     Some(html! {
         dt { (lock.name) }
@@ -34,7 +37,7 @@ fn row(lock: &GridLock, cell: &Cell) -> Option<Html> {
             strong { (margin::long(cell)?) } ": " (lock.head.describe(&found.property))
             @if let Some(breaks) = found.safe.and(found.breaks) { " at " (margin::size(found, breaks)) }
             @if let Some(runs) = found.safe_runs() { ". The safe side survived " (counted(runs, "run")) }
-            ". " code { "fencepost replay " (quoted(case)) }
+            ". " (commands.replay(case))
         }
     })
 }

@@ -15,7 +15,7 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
             "A lock can fail in three places. The service can give it to two clients at once (" code { "exclusive-grant" }
             "). Two clients can think at once that they hold it (" code { "exclusive-belief" } "): with a lease, a "
             "long pause "
-            "is enough for that. And the store can accept a late write (" code { "exclusive-effect" } ", " code { "no-lost-update" }
+            "is enough for that. And the store can accept a delayed write (" code { "exclusive-effect" } ", " code { "no-lost-update" }
             "). Only the last damages data."
         }
         (causes(&report.records))

@@ -50,13 +50,13 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
                 } }
             }
         }
-        h3 { "Late writes" }
+        h3 { "Delayed writes" }
         @if stale.is_empty() { p { "None were accepted in the measured runs." } }
         @else {
             p { "Writes that were accepted from a client that had lost the lock, after the next holder had read or "
                 "written. A store that checks tokens refuses them." }
             div.scroll { table.narrow {
-                thead { tr { (headings(&["lock", "late writes"])) } }
+                thead { tr { (headings(&["lock", "delayed writes"])) } }
                 tbody { @for (name, writes) in stale { tr { th scope="row" { (name) } td { (thousands(writes)) } } } }
             } }
         }

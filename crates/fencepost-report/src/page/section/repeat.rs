@@ -15,14 +15,16 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let variants =
         head.rows.iter().map(|it| (&it.variant, &it.lock, &it.gate, it.commit, it.provider, &it.settings));
     let repeated = head.finished.as_ref().map_or(0, |finished| finished.repeated);
+    let what = head.asked.what.iter().map(|name| report.commands().name(name)).collect();
+    let asked = StoredRequest { what, ..head.asked.clone() };
     Some(html! {
-        pre { (head.asked.command()) }
+        pre { (asked.command()) }
         p {
             "fencepost " (head.version) ", " (head.runtime) " runtime, started " (head.started) ". The same "
             "scenarios and seeds give the same runs on any machine, with any number of threads. "
             @if repeated > 0 { (thousands(repeated)) " runs were repeated to check that." }
         }
-        dl.words { @for record in &report.records { (commands(&head.asked, record)) } }
+        dl.words { @for record in &report.records { (commands(&asked, record)) } }
         details {
             summary { "Digests of the scenarios" }
             div.scroll { table.stack {

@@ -5,12 +5,12 @@ use crate::grid::words::first_failure;
 use crate::page::ReportContext;
 use crate::page::format::{capitalised, counted, sentence, thousands};
 use crate::page::short_answer::ShortAnswer;
+use crate::page::stepper::FIGURE;
 use fencepost_explore::grid::{Cell, Column, Failure, GridLock, GridTable, Story};
-use fencepost_sweep::store::quoted;
 use maud::{Html, html};
 
-/// The limit on the bytes of all steppers and pictures in this section. A story beyond it has its command, and its
-/// sentences unless the red cells of an answer need the room.
+/// The limit on the bytes of all steppers and pictures in this section. A story beyond it has its cause and its
+/// command. One without a cause has its sentences, unless the red cells of an answer need the room.
 const MAX_PICTURE_BYTES: usize = 480_000;
 /// The part of that limit which each cell of the grid takes away, so that a large page has fewer of them.
 const BYTES_PER_CELL: usize = 700;
@@ -76,10 +76,15 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
         let Some(&place) = failed.iter().find(|(.., cell)| cell.row == row) else { continue };
         let keeps_sentences = of_answer.is_empty() || of_answer.contains(&(row, story));
         let fit = |whole: &str| fitted(whole, &mut room, keeps_sentences);
-        stories.push(match story {
+        let (lock, column, _) = place;
+        let article = match story {
             None => worst_story(report, place, fit),
             Some(story) => other_story(report, place, story, fit),
-        });
+        };
+        let harm = story.map_or(worst_harm(report, place.2), |story| further_harm(story));
+        stories.push(
+            html! { details { summary { (lock.name) " · " (column.scenario.title) ": " (harm) } (article) } },
+        );
     }
     (!stories.is_empty()).then(|| html! { @for story in stories { (story) } })
 }
@@ -88,11 +93,21 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
 fn fitted(whole: &str, room: &mut usize, keeps_sentences: bool) -> Html {
     let story = whole.split_once("<noscript>").map_or(whole, |(story, _)| story);
     let Some(rest) = room.checked_sub(story.len()) else {
-        let sentences = story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
-        return html! { @if keeps_sentences { (Html::from_already_escaped(sentences.to_owned())) } p.note { (sentence(NO_ROOM)) } };
+        let cause = story.split_once(FIGURE).map_or("", |(cause, _)| cause);
+        let events = story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
+        let shown = if cause.is_empty() && keeps_sentences { events } else { cause };
+        return html! { (Html::from_already_escaped(shown.to_owned())) p.note { (sentence(NO_ROOM)) } };
     };
     *room = rest;
     html! { (Html::from_already_escaped(story.to_owned())) }
+}
+
+fn worst_harm<'a>(report: &ReportContext<'a>, cell: &'a Cell) -> &'a str {
+    report.loaded.rows[cell.row].head.describe(&cell.failures[0].violation.property)
+}
+
+fn further_harm(story: Story) -> &'static str {
+    if let Story::Harm(harm) = story { harm.meaning() } else { "mutual exclusion violated" }
 }
 
 fn title(id: &str, (lock, column, _): Place<'_>, harm: &str) -> Html {
@@ -104,13 +119,12 @@ fn worst_story(report: &ReportContext<'_>, place: Place<'_>, show: impl FnOnce(&
     let (lock, column, cell) = place;
     let worst = &cell.failures[0];
     let stored = report.loaded.story(&column.scenario.id, &lock.head.variant, worst.seed);
-    let head = &report.loaded.rows[cell.row].head;
     html! {
         article.finding id=(anchor(cell)) {
-            (title(&anchor(cell), place, head.describe(&worst.violation.property)))
-            p { (capitalised(&worst.violation.sentence)) ". " span.aside { (capitalised(&worst.violation.excuse)) "." } }
+            (title(&anchor(cell), place, worst_harm(report, cell)))
             @if let Some(stored) = &stored { (show(stored)) }
-            dl.words { @for failure in &cell.failures { (command(cell, failure)) } }
+            p { (capitalised(&worst.violation.sentence)) ". " span.aside { (capitalised(&worst.violation.excuse)) "." } }
+            dl.words { @for failure in &cell.failures { (command(report, cell, failure)) } }
         }
     }
 }
@@ -124,19 +138,18 @@ fn other_story(
 ) -> Html {
     let (lock, column, cell) = place;
     let stored = report.loaded.further_story(&column.scenario.id, &lock.head.variant, story);
-    let harm = if let Story::Harm(harm) = story { harm.meaning() } else { "two holders" };
     let id = format!("{}-{}", anchor(cell), story.word());
     let case = format!("{}/{}@{}", column.scenario.called, lock.head.variant, story.word());
     html! {
         article.finding id=(id) {
-            (title(&id, place, harm))
+            (title(&id, place, further_harm(story)))
             @if let Some(stored) = &stored { (show(stored)) }
-            p { code { "fencepost replay " (quoted(&case)) } }
+            p { (report.commands().replay(&case)) }
         }
     }
 }
 
-fn command(cell: &Cell, failure: &Failure) -> Html {
+fn command(report: &ReportContext<'_>, cell: &Cell, failure: &Failure) -> Html {
     html! {
         dt {
             (failure.harm.word())
@@ -145,6 +158,6 @@ fn command(cell: &Cell, failure: &Failure) -> Html {
                 runs => { ", in " (thousands(runs)) " of " (counted(cell.runs, "run")) },
             }
         }
-        dd { code { "fencepost replay " (quoted(&failure.case)) } }
+        dd { (report.commands().replay(&failure.case)) }
     }
 }

@@ -1,6 +1,7 @@
 //! Report section: everything that is not as expected.
 
 use crate::page::ReportContext;
+use crate::page::commands::Commands;
 use crate::page::format::{capitalised, counted, sentence};
 use fencepost_explore::grid::Harm;
 use fencepost_sweep::store::{StoredProperty, StoredRow, quoted};
@@ -15,22 +16,22 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let (open, rest) = rows.split_at(rows.len().min(MAX_EXPANDED));
     Some(html! {
         @if rows.is_empty() && report.loaded.head.asked.ask {
-            p { "None. With " code { "--ask" } " nothing is expected, and no lock broke a promise." }
+            p { "None. With " code { "--ask" } " nothing is expected, and no lock broke a guarantee." }
         } @else if rows.is_empty() {
-            p { "None. Each failure that was found is one that its scenario expects, and no lock broke a promise." }
+            p { "None. Each failure that was found is one that its scenario expects, and no lock broke a guarantee." }
         }
-        @for row in open { (finding(row)) }
+        @for row in open { (finding(report.commands(), row)) }
         @if !rest.is_empty() {
             details {
                 summary { (counted(rest.len() as u64, "more result")) }
-                @for row in rest { (finding(row)) }
+                @for row in rest { (finding(report.commands(), row)) }
             }
         }
     })
 }
 
 /// Shows all unexpected results of one scenario variant, with an example run for the first affected property.
-fn finding(row: &StoredRow) -> Html {
+fn finding(commands: Commands<'_>, row: &StoredRow) -> Html {
     let head = &row.head;
     let found = row.properties.iter().filter(|property| property.opinion.status() >= RowStatus::Unexpected);
     let found: Vec<&StoredProperty> = found.collect();
@@ -46,20 +47,20 @@ fn finding(row: &StoredRow) -> Html {
                 p.report { (sentence(&example.violation.sentence)) ". " span.aside { (sentence(&example.violation.excuse)) "." } }
             }
             @if let Some(example) = example {
-                @let case = quoted(&row.typed(example.seed));
+                @let case = quoted(&commands.name(&row.typed(example.seed)));
                 pre { "fencepost replay " (case) "\nfencepost shrink " (case) }
             }
             @for found in row.unexpected_in_search() {
                 p { strong.bad { (head.describe(&found.property)) } ": the search violated " code { (found.property) }
                     @if row.breaks_promise(found) { ", although everything that the lock assumes was true." }
                     @else { ", which the scenario does not expect." } }
-                pre { "fencepost replay " (quoted(&row.story(Harm::of_property(&found.property)))) }
+                pre { "fencepost replay " (quoted(&commands.name(&row.story(Harm::of_property(&found.property))))) }
             }
             @for shortfall in row.shortfalls.iter().filter(|it| it.status == RowStatus::Unexpected) {
                 p { strong.bad { (capitalised(&shortfall.sentence)) "." } }
-                pre { "fencepost replay " (quoted(&row.typed(shortfall.seed))) }
+                pre { "fencepost replay " (quoted(&commands.name(&row.typed(shortfall.seed)))) }
             }
-            (crashed(row))
+            (crashed(commands, row))
         }
     }
 }
@@ -80,11 +81,11 @@ fn explanation(row: &StoredRow, property: &StoredProperty) -> Html {
     }
 }
 
-fn crashed(row: &StoredRow) -> Html {
+fn crashed(commands: Commands<'_>, row: &StoredRow) -> Html {
     html! {
         @if let Some(crash) = &row.first_crash {
             p { strong.bad { "A bug in fencepost ended a run: " } (crash.message) }
-            pre { "fencepost replay " (quoted(&row.typed(crash.seed))) }
+            pre { "fencepost replay " (quoted(&commands.name(&row.typed(crash.seed)))) }
         }
     }
 }

@@ -29,7 +29,7 @@ pub(super) fn job(job: &JobAnswer) -> String {
     match &job.workload {
         None if job.kind == JobKind::Row => {
             format!(
-                "{sentence} If yours does not, add `--workload` {}.",
+                "{sentence} For another kind of job, add `--workload` with {}.",
                 either(others.map(|(_, word, _)| word))
             )
         }
@@ -46,7 +46,11 @@ pub(super) fn job(job: &JobAnswer) -> String {
 pub(super) fn facts(table: &GridTable, job: &JobAnswer) -> Vec<(&'static str, String)> {
     let has_drift = table.columns.iter().any(|column| column.scenario.id == JobScenario::ClocksDrift.word());
     let drift = has_drift.then(|| format!("drift up to {} %", decimal(LARGEST_DRIFT, 4)));
-    let check = if job.obeys_deadline { "a holder checks its lease" } else { "no holder checks its lease" };
+    let check = if job.obeys_deadline {
+        "a holder checks its lease before it writes"
+    } else {
+        "a holder does not check its lease before it writes"
+    };
     let blind = Vec::from_iter(job.named().filter(|row| row.releases_blindly).map(|row| &row.name));
     let releases = (!blind.is_empty()).then(|| format!("{} can release another holder's lock", list(blind)));
     let facts = [
@@ -92,7 +96,7 @@ pub(super) fn data(job: &JobAnswer) -> Option<String> {
     let with_lock =
         distinct(job.rows.iter().filter(|row| row.keeps_data_with_lock).map(|row| row.lock_name()));
     let sentence = match with_lock.is_empty() {
-        true => "The data's store loses no write.".to_owned(),
+        true => "The database loses no write.".to_owned(),
         false => format!(
             "With {}, a failover or restore strikes the data too, unless you set `data=elsewhere`.",
             list(with_lock)

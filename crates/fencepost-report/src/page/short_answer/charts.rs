@@ -17,8 +17,8 @@ pub(super) fn safe_ranges(table: &LockTable<'_>) -> Html {
     html! { figure.ranges #safe-ranges {
         figcaption {
             strong { "The safe range of each lock" } br;
-            "A fault in the " span.bad { "striped" } " part of a bar gives two holders. A whole bar stands for the largest "
-            "fault that was tried with that lock, and a crash is as long as its machine stays down."
+            "A fault in the " span.bad { "striped" } " part of a bar breaks mutual exclusion. A whole bar stands for the largest "
+            "fault that was tried with that lock, and the size of a crash is the time until the restart."
         }
         div.groups { @for (label, families) in &table.faults { div {
             p { (label) }

@@ -165,11 +165,11 @@ pub(super) fn against_safe_row(objection: &Objection) -> Option<String> {
         Objection::HasBug => "the lock has a bug",
         Objection::NotVerified => "the search for the lock's bugs is unclear",
         Objection::FailsByItself => "two clients hold the lock even without a fault",
-        Objection::BreaksPromise => "the lock breaks a promise",
+        Objection::BreaksPromise => "the lock breaks a guarantee",
         Objection::Contradiction => "its settings do not fit the job",
         Objection::UncheckedWrites => "nothing checks the writes, so a longer fault can do damage",
         Objection::NoFixForPool => {
-            "no check at the data can limit a pool, so the margins in the table are all that protects it"
+            "no check in the database can limit a pool, so the margins in the table are all that protects it"
         }
         Objection::MixedFaultsNotTried => "mixed faults were not tried; `fencepost verify` tries them",
         Objection::MixedFaults(what) => &format!("runs with mixed faults {what}"),

@@ -6,12 +6,13 @@ use fencepost_explore::grid::FaultFamily;
 use fencepost_job::{JobAnswer, LockFacts, RowAnswer, SafeSetting};
 use fencepost_model::{Assumption, LeaseClock};
 
-/// The rows "How does it work?" and "after a server is lost" as sentences, for an answer that lacks that table.
+/// The rows "Design" and "server loss" as sentences, for an answer that lacks that table.
 pub(super) fn sentences(job: &JobAnswer) -> Vec<String> {
     let of_lock = |row: &RowAnswer| {
         let facts = row.facts.as_ref()?;
         let loss = facts.server_loss.as_ref().map(server_loss_in_words);
-        let loss = loss.map(|time| format!("After the loss of a server, nobody gets {} {time}.", row.name));
+        let loss =
+            loss.map(|time| format!("After the loss of a server, {} is unavailable {time}.", row.name));
         design(&row.name, facts).into_iter().chain(loss).reduce(|design, loss| format!("{design} {loss}"))
     };
     job.named().filter_map(of_lock).collect()
@@ -26,7 +27,9 @@ fn design(name: &str, facts: &LockFacts) -> Option<String> {
     Some(match design.lease {
         LeaseClock::Session => format!("{kept}, and the lock ends with its holder's session."),
         LeaseClock::None => format!("{kept}, and the lock never expires."),
-        clock => format!("{kept}, and its lease follows {}.", clock.word()),
+        LeaseClock::Wall => format!("{kept}, and its lease follows the wall clock."),
+        LeaseClock::Clients => format!("{kept}, and its lease follows the clients' clocks."),
+        LeaseClock::Elapsed => format!("{kept}, and its lease follows a monotonic clock."),
     })
 }
 
@@ -37,7 +40,7 @@ pub(super) fn bare_majority(row: &RowAnswer) -> Option<String> {
     let is_enough = margin.times == 1 && margin.exceeded.first() == Some(&Assumption::DurableNodes);
     (is_enough && 1 < *quorum && quorum < servers).then(|| {
         format!(
-            "One restart can break {}, because a holder may have only {quorum} of its {servers} servers.",
+            "A server that restarts quickly has forgotten a lock that is still in use. One such restart can break {}, whose holder may have only {quorum} of its {servers} servers.",
             row.name
         )
     })
@@ -51,8 +54,8 @@ pub(super) fn safe_settings(job: &JobAnswer) -> Vec<String> {
         let locks =
             either(sound.iter().filter(|row| row.safe_settings.contains(setting)).map(|row| &row.name));
         let meaning = if meaning.is_empty() { String::new() } else { format!(" ({meaning})") };
-        let fault = if *faults == FaultFamily::Other { "lagging replica" } else { faults.word() };
-        format!("With `--set {option}={value}`{meaning}, no {fault} gives {locks} two holders.")
+        let fault = if *faults == FaultFamily::Other { "lagging replica" } else { faults.label() };
+        format!("With `--set {option}={value}`{meaning}, no {fault} breaks the mutual exclusion of {locks}.")
     };
     distinct(sound.iter().flat_map(|row| &row.safe_settings)).into_iter().map(sentence).collect()
 }

@@ -24,8 +24,6 @@ pub(super) struct Difference {
     pub text: String,
     /// The run that shows it, as a path in the folder of the stored run.
     pub run: String,
-    /// Whether the rows "How does it work?" state the cause.
-    pub is_in_table: bool,
 }
 
 /// A weakness of one lock: its name, the cause, and the run.
@@ -50,14 +48,11 @@ impl LockTable<'_> {
 
     /// One line for each cause, with the run of its first lock.
     fn by_cause(&self, weaknesses: &[Weakness<'_>]) -> Vec<Difference> {
-        let has_designs = self.locks.iter().flat_map(|lock| &lock.facts).all(|facts| facts.design.is_some());
         let of_cause = |cause: &String| {
             let same = Vec::from_iter(weaknesses.iter().filter(|(_, other, _)| other == cause));
             Difference {
                 text: format!("{}: {cause}", list(same.iter().map(|it| it.0))),
                 run: same[0].2.clone(),
-                is_in_table: cause == ONE_SERVER
-                    || has_designs && [FORGETS, WALL_CLOCK, TWO_CLOCKS].contains(&&**cause),
             }
         };
         distinct(weaknesses.iter().map(|(_, cause, _)| cause)).into_iter().map(of_cause).collect()
@@ -69,9 +64,12 @@ impl LockTable<'_> {
         let is_harmed = |lock: &&RowAnswer| margin_in(weakest(lock, &[FaultFamily::Pause])).is_some();
         let mut survived =
             Vec::from_iter(self.locks.iter().all(is_harmed).then(|| "a long pause".to_owned()));
-        survived.extend(self.late_write().map(|cut| format!("a late write ({cut})")));
+        survived.extend(
+            self.late_write()
+                .map(|causes| format!("a write that is delayed until the next holder works ({causes})")),
+        );
         if job.kind.has_data() && !survived.is_empty() {
-            all.push(format!("No lock here stops {}; only a check at the data does.", either(survived)));
+            all.push(format!("No lock here survives {}. Only a check in the database stops those: a fencing token or a version.", either(survived)));
         }
         let is_versioned =
             |row: &&RowAnswer| row.guarded_by == Some(Fix::VersionCheck) && row.limits.is_safe();
@@ -79,13 +77,13 @@ impl LockTable<'_> {
         if !versioned.is_empty() {
             let locks = either(versioned);
             all.push(format!(
-                "With {locks}, a version check protects one row. It does so without any lock, too."
+                "With {locks}, you can protect one row by a version check: write only if the row still has the version that you read."
             ));
         }
         all
     }
 
-    /// The smallest cut and pause that make a write late; `None` unless each lock has such a cut.
+    /// The smallest partition and pause that delay a write; `None` unless each lock has such a partition.
     fn late_write(&self) -> Option<String> {
         let cut = self.smallest_margin_of_data(FaultFamily::LateWrite)?;
         Some(either([cut].into_iter().chain(self.smallest_margin_of_data(FaultFamily::PausedWrite))))
@@ -160,7 +158,7 @@ fn of_server_loss(lock: &RowAnswer) -> Option<Weakness<'_>> {
         None => "no other server takes over",
         Some(length) if length <= NOTABLE_DOWNTIME => return None,
         Some(_) if loss.has_new_leader => "another server has to take over from the lost one",
-        Some(_) => "attempts wait for the lost server",
+        Some(_) => "an acquire waits for the lost server to time out",
     };
     Some((&lock.name, cause.to_owned(), format!("{}@{}", ServerLoss::file(&lock.name), loss.seed)))
 }
@@ -195,7 +193,7 @@ fn in_folder(case: &str) -> String {
 }
 
 /// The folder in which `compare` has stored this table, as the beginning of a path.
-pub(super) fn folder_of(table: &GridTable) -> &str {
+pub(in crate::page) fn folder_of(table: &GridTable) -> &str {
     let file = &table.columns[0].scenario.called;
     &file[..file.len() - in_folder(file).len()]
 }

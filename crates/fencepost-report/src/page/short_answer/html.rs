@@ -1,12 +1,12 @@
 //! The short answer at the top of a page.
 
 use super::assumed::MISTAKES;
-use super::differences::folder_of;
 use super::lock_table::{COMPARISON, Evidence, LockCell};
 use super::{Code, Comparison, ShortAnswer, charts};
 use crate::formatting::{counted, with_units_joined};
 use crate::grid::short::{OUTAGE, ShortCell};
 use crate::grid::words::Tone;
+use crate::page::commands::Commands;
 use crate::page::format::{heading, sentence};
 use crate::page::section::{anchor_of_case, class};
 use crate::recipe::INTERFACES;
@@ -16,24 +16,43 @@ use maud::{Html, html};
 
 /// The number of columns that a phone can still show. Further locks get further tables.
 const LOCKS_PER_TABLE: usize = 4;
+const MARGINS_DIFFER: &str = "These margins are for damaged data, and those above for mutual exclusion. They come from \
+    different runs, so they can differ slightly. The outage here is the longest under all faults at the clients.";
 
 impl ShortAnswer<'_> {
     /// The sentences that follow the headline.
     pub(in crate::page) fn opening(&self) -> Html {
         html! {
+            @if let Some(simulated) = self.what_was_simulated() { p.simulated { (sentence(&simulated)) } }
             @for paragraph in self.verdict.iter().flat_map(|it| it.reason.lines()) { p.verdict { (sentence(paragraph)) } }
             @for remark in &self.remarks { p.verdict.open { (sentence(remark)) } }
         }
     }
 
-    pub(in crate::page) fn html(&self) -> Html {
-        let folder = folder_of(self.table);
-        let lost_server = html! { @if let Some(job) = self.job { (charts::lost_server(job, folder)) } };
+    /// A comparison of locks shows its table, and folds the rest away.
+    pub(in crate::page) fn html(&self, commands: Commands<'_>) -> Html {
+        let folder = commands.stored("");
+        let lost_server = html! { @if let Some(job) = self.job { (charts::lost_server(job, &folder)) } };
+        let Some(locks) = &self.locks else {
+            return html! { div #answer { (self.details(&folder, &lost_server)) } };
+        };
+        let folded =
+            |title: &str, body: Html| html! { details.section { summary { h2 { (title) } } div { (body) } } };
         html! { div #answer {
-            @if let Some(locks) = &self.locks {
-                (locks.html(self.table, &self.assumptions()))
+            (locks.html(self.table, &self.assumptions()))
+            (folded("Why the locks differ, in charts and runs", html! {
                 div.charts { (charts::safe_ranges(&locks.table)) (lost_server) }
-            }
+                (locks.causes(commands))
+            }))
+            (folded("Damage to the data, its fixes, and the code to write", html! {
+                p { (MARGINS_DIFFER) }
+                (self.details(&folder, &html! {}))
+            }))
+        } }
+    }
+
+    fn details(&self, folder: &str, lost_server: &Html) -> Html {
+        html! {
             (self.html_table())
             p.note { @for key in self.keys.iter().chain(&self.assumptions()) { (sentence(key)) br; } }
             @for (index, code) in self.code.iter().enumerate() { (code.html(index + 1)) }
@@ -54,14 +73,13 @@ impl ShortAnswer<'_> {
             table.settings { tbody { @for (topic, fact) in self.settings() {
                 tr { th scope="row" { (topic) } td { (fact.strip_prefix(topic).unwrap_or(&fact).trim_start()) } }
             } } }
-        } }
+        }
     }
 
     /// The assumptions that decide a cell. All settings follow further down.
     fn assumptions(&self) -> Vec<String> {
-        let numbers = self.numbers().map(|it| format!("Settings: {it}."));
         let holders = self.settings_about(&["holders"]).map(|it| format!("Assumed: {it}."));
-        [numbers, holders, self.meaning_of_safe()].into_iter().flatten().collect()
+        [self.meaning_of_safe(), holders].into_iter().flatten().collect()
     }
 
     fn html_table(&self) -> Html {
@@ -70,17 +88,17 @@ impl ShortAnswer<'_> {
             caption { a.address href="#harms" { (self.question) } }
             thead { tr {
                 th scope="col" { "lock" }
-                @for (family, _) in &grid.columns { th scope="col" title=(family.meaning()) { (family.word()) } }
+                @for (family, _) in &grid.columns { th scope="col" title=(family.meaning()) { (family.label()) } }
                 th scope="col" { (OUTAGE) }
             } }
             tbody {
                 @for (row, label) in grid.labels.iter().enumerate() { tr {
                     th scope="row" { (label) }
-                    @for (family, cells) in &grid.columns { (fault_cell(self.table, family.word(), &cells[row])) }
+                    @for (family, cells) in &grid.columns { (fault_cell(self.table, family.label(), &cells[row])) }
                     td data-label=(OUTAGE) { (with_units_joined(&grid.outage_text(row), "\u{a0}")) }
                 } }
                 @if !self.measured.is_empty() {
-                    tr { th scope="row" { "you have measured" } @for ((family, _), size) in grid.columns.iter().zip(&self.measured) { td data-label=(family.word()) { (size) } } td { "-" } }
+                    tr { th scope="row" { "you have measured" } @for ((family, _), size) in grid.columns.iter().zip(&self.measured) { td data-label=(family.label()) { (size) } } td { "-" } }
                 }
             }
         } }
@@ -127,9 +145,9 @@ impl Comparison<'_> {
                 @if first == 0 { caption { a.address href="#locks" { (COMPARISON) } } }
                 thead { tr { th scope="col" {} @for lock in locks.clone() { th scope="col" { (lock.name) } } } }
                 @for group in &self.table.groups { tbody {
-                    @if let Some(question) = group.question { tr { th.question scope="rowgroup" colspan=(locks.len() + 1) { (question) } } }
+                    tr { th.question scope="rowgroup" colspan=(locks.len() + 1) { (group.heading) } }
                     @for row in &group.rows { tr {
-                        th.question[group.question.is_none()] scope="row" { (row.label) @if let Some(note) = &row.note { small { (note) } } }
+                        th scope="row" { (row.label) @if let Some(note) = &row.note { small { (note) } } }
                         @for cell in row.cells.iter().skip(first).take(LOCKS_PER_TABLE) { (lock_cell(grid, cell)) }
                     } }
                 } }
@@ -141,14 +159,17 @@ impl Comparison<'_> {
         html! {
             @for first in (0..self.table.locks.len()).step_by(LOCKS_PER_TABLE) { (self.table_from(grid, first)) }
             p.note {
-                "A red cell leads to its run. " (sentence(&assumptions.join(" ")))
-                " The cost is that of a client without a rival."
+                "Click a red cell to see the run that failed. " (sentence(&self.table.key().unwrap_or_default())) " "
+                (sentence(&assumptions.join(" "))) " The cost is measured while no other client wants the lock."
             }
             @for shared in &self.shared { p { (sentence(shared)) } }
-            ul.causes { @for it in &self.differences {
-                li { (it.text) " " code { "fencepost replay " (quoted(&format!("{}{}", folder_of(grid), it.run))) } }
-            } }
         }
+    }
+
+    fn causes(&self, commands: Commands<'_>) -> Html {
+        html! { ul.causes { @for it in &self.differences {
+            li { (it.text) " " code { "fencepost replay " (quoted(&commands.stored(&it.run))) } }
+        } } }
     }
 }
 

@@ -1,11 +1,12 @@
-//! Explains the column for late writes, and gives the margins of its second cause.
+//! Explains the column for delayed writes, and gives the margins of its second cause.
 
 use crate::formatting::{distinct, list};
 use crate::grid::margin::tolerated;
 use fencepost_explore::grid::FaultFamily;
 use fencepost_job::{JobAnswer, RowAnswer, Tolerated};
 
-const BY_PARTITION: &str = "the holder is cut off from the data too, and TCP delivers its write afterwards";
+const BY_PARTITION: &str =
+    "a partition also separates the holder from the data, and TCP delivers its write afterwards";
 
 pub(super) fn key(job: Option<&JobAnswer>) -> String {
     let rows = job.into_iter().flat_map(|job| &job.rows);
@@ -16,9 +17,9 @@ pub(super) fn key(job: Option<&JobAnswer>) -> String {
     };
     let all = Vec::from_iter(distinct(margins.iter().map(|(_, text)| text)).into_iter().map(with_names));
     match all.is_empty() {
-        true => format!("Late write: {BY_PARTITION}."),
+        true => format!("Delayed write: {BY_PARTITION}."),
         false => format!(
-            "Late write: either {BY_PARTITION}, or a pause uses up the write's time-out before it is sent ({}).",
+            "Delayed write: either {BY_PARTITION}, or a pause uses up the write's time-out before it is sent ({}).",
             all.join("; ")
         ),
     }

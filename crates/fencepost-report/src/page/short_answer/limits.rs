@@ -57,7 +57,7 @@ fn lines(table: &GridTable, row: &RowAnswer) -> Vec<String> {
         same.sort_by_key(|it| it.tolerated == Tolerated::All);
         let same = same.into_iter();
         all.push(match changes.is_empty() {
-            true => format!("{}: {NO_HELP}", list(same.map(|it| it.faults.word()))),
+            true => format!("{}: {NO_HELP}", list(same.map(|it| it.faults.label()))),
             false => format!(
                 "{} gives {}",
                 changes_in_words(changes),
@@ -81,7 +81,7 @@ pub(super) fn with_partition(faults: FaultFamily, found: &Tolerated) -> String {
 }
 
 pub(super) fn result(faults: FaultFamily, found: &Tolerated) -> String {
-    let (column, cell) = (faults.word(), with_partition(faults, found));
+    let (column, cell) = (faults.label(), with_partition(faults, found));
     match (found, faults) {
         (Tolerated::All, _) if faults.is_pair() => format!("no such harm after a {column}"),
         (Tolerated::All, _) => format!("no damage under {column}"),

@@ -20,9 +20,9 @@ pub(super) type FaultRow = (&'static str, &'static [FaultFamily]);
 
 /// The rows below that of a partition. Each is shown if its pair is weak for any lock.
 const PAIR_ROWS: [FaultRow; 3] = [
-    ("  with a pause", &[FaultFamily::PauseInPartition]),
-    ("  with a clock's jump", &[FaultFamily::JumpInPartition]),
-    ("  with a clock's drift", &[FaultFamily::DriftInPartition]),
+    ("  + GC pause", &[FaultFamily::PauseInPartition]),
+    ("  + clock jump", &[FaultFamily::JumpInPartition]),
+    ("  + clock drift", &[FaultFamily::DriftInPartition]),
 ];
 
 pub(super) struct LockTable<'a> {
@@ -32,8 +32,7 @@ pub(super) struct LockTable<'a> {
 }
 
 pub(super) struct RowGroup {
-    /// `None` if the label of its only row is the question.
-    pub question: Option<&'static str>,
+    pub heading: &'static str,
     pub rows: Vec<LockRow>,
 }
 
@@ -99,13 +98,25 @@ impl<'a> LockTable<'a> {
         let builder = TableBuilder { table, job, columns, is_running };
         let faults = builder.fault_rows();
         let two_holders = faults.iter().flat_map(|row| builder.with_pairs(row)).collect();
-        let mut groups = vec![
-            builder.design(),
-            RowGroup { question: Some("What gives it two holders?"), rows: two_holders },
-        ];
+        let mut groups =
+            vec![builder.design(), RowGroup { heading: "Mutual exclusion breaks on", rows: two_holders }];
         groups.extend(job.kind.has_data().then(|| builder.fencing()));
         groups.extend([builder.outages(), builder.cost()]);
         Some(LockTable { locks: job.named().collect(), faults, groups })
+    }
+
+    /// Explains the signs of the margins by a cell of each kind. `None` if no cell has one.
+    pub fn key(&self) -> Option<String> {
+        let cells = || self.rows().flat_map(|row| &row.cells).map(|cell| &*cell.text);
+        let longer = cells().filter(|text| text.contains(" > ")).last();
+        let shorter = cells().find_map(|text| Some((text, text.strip_prefix("restart < ")?)));
+        let sentences = [
+            longer.map(|text| format!("`{text}` means that only a larger fault breaks the lock.")),
+            shorter.map(|(text, time)| {
+                format!("`{text}` means that it breaks if a crashed server is back within {time}, while the holder still works.")
+            }),
+        ];
+        sentences.into_iter().flatten().reduce(|first, second| format!("{first} {second}"))
     }
 
     pub fn rows(&self) -> impl Iterator<Item = &LockRow> {
@@ -140,10 +151,10 @@ impl TableBuilder<'_> {
         }
         if self.columns.iter().any(|it| it.facts.design.is_some()) {
             let stated = |word: Option<&str>| Some(LockCell::plain(word.unwrap_or("not stated")));
-            rows.push(self.row("the lock is kept", |it| stated(it.facts.design.map(|it| it.kept.word()))));
-            rows.push(self.row("its lease follows", |it| stated(it.facts.design.map(|it| it.lease.word()))));
+            rows.push(self.row("lock state", |it| stated(it.facts.design.map(|it| it.kept.word()))));
+            rows.push(self.row("lease clock", |it| stated(it.facts.design.map(|it| it.lease.word()))));
         }
-        RowGroup { question: Some("How does it work?"), rows }
+        RowGroup { heading: "Design", rows }
     }
 
     /// A drift and a lagging replica have rows of their own only if they are not safe for every lock.
@@ -155,12 +166,12 @@ impl TableBuilder<'_> {
         };
         let mut all: Vec<FaultRow> = vec![("a crash", &[Crash]), ("a partition", &[Partition, LateWrite])];
         match is_news(Drift) {
-            true => all.extend([("a clock's jump", &[Skew][..]), ("a clock's drift", &[Drift])]),
-            false => all.push(("a clock's jump or drift", &[Skew, Drift])),
+            true => all.extend([("clock skew", &[Skew][..]), ("clock drift", &[Drift])]),
+            false => all.push(("clock skew", &[Skew, Drift])),
         }
-        all.push(("a pause", &[Pause]));
-        all.extend(is_news(Eviction).then_some(("an evicted key", &[Eviction][..])));
-        all.extend(is_news(Other).then_some(("a lagging replica", &[Other][..])));
+        all.push(("a GC pause", &[Pause]));
+        all.extend(is_news(Eviction).then_some(("key eviction", &[Eviction][..])));
+        all.extend(is_news(Other).then_some(("replica lag", &[Other][..])));
         all
     }
 
@@ -205,18 +216,18 @@ impl TableBuilder<'_> {
             let is_final = own.all(|(_, lock)| self.is_final(lock, &families));
             tokens(&column.facts.tokens).filter(|_| is_final || matches!(column.facts.tokens, Tokens::None))
         };
-        RowGroup { question: None, rows: vec![self.row("Does fencing protect the data?", cell)] }
+        RowGroup { heading: "Fencing tokens", rows: vec![self.row("protect data", cell)] }
     }
 
     fn outages(&self) -> RowGroup {
         let mut losses = self.columns.iter().flat_map(|it| &it.facts.server_loss);
         let has_percentile = losses.any(|loss| loss.nine_of_ten().is_some());
         let lost_server = LockRow {
-            note: has_percentile.then_some("≤ holds for 9 of 10 runs"),
-            ..self.row("after a server is lost", |it| it.facts.server_loss.as_ref().map(server_loss))
+            note: has_percentile.then_some("90th percentile"),
+            ..self.row("server loss", |it| it.facts.server_loss.as_ref().map(server_loss))
         };
-        let rows = vec![lost_server, self.row("after the holder dies", |it| self.dead_holder(it))];
-        RowGroup { question: Some("How long does nobody get it?"), rows }
+        let rows = vec![lost_server, self.row("holder crash", |it| self.dead_holder(it))];
+        RowGroup { heading: "Unavailable after", rows }
     }
 
     fn dead_holder(&self, column: &Column<'_>) -> Option<LockCell> {
@@ -227,16 +238,17 @@ impl TableBuilder<'_> {
             Outage::Endless => {
                 LockCell::of("for ever", Tone::Bad).with_run(cell.failures.first().map_or("", |it| &it.case))
             }
-            outage => LockCell::plain(format!("for {outage}")),
+            outage => LockCell::plain(outage.to_string()),
         })
     }
 
     fn cost(&self) -> RowGroup {
-        let time = self.row("time", |it| Some(LockCell::plain(in_words(it.facts.cost?.time))));
-        let messages = self.row("messages, with its release", |it| {
-            Some(LockCell::plain(it.facts.cost?.messages.to_string()))
-        });
-        RowGroup { question: Some("What does an acquire cost?"), rows: vec![time, messages] }
+        let time = self.row("latency", |it| Some(LockCell::plain(in_words(it.facts.cost?.time))));
+        let messages = self.row("messages", |it| Some(LockCell::plain(it.facts.cost?.messages.to_string())));
+        RowGroup {
+            heading: "Cost of an acquire (its messages include the release)",
+            rows: vec![time, messages],
+        }
     }
 }
 
@@ -260,28 +272,28 @@ fn tokens(tokens: &Tokens) -> Option<LockCell> {
             let text = match margin.faults {
                 FaultFamily::None => "no".to_owned(),
                 FaultFamily::Other => "until a failover".to_owned(),
-                family => format!("until a {}", family.word()),
+                family => format!("until a {}", family.label()),
             };
             LockCell::of(text, Tone::Bad).with_run(&margin.case)
         }
-        Tokens::None => LockCell::of("has no tokens", Tone::Warning),
+        Tokens::None => LockCell::of("no tokens", Tone::Warning),
         Tokens::Unknown => return None,
     })
 }
 
 pub(super) fn server_loss(loss: &ServerLoss) -> LockCell {
     let cell = match (loss.nine_of_ten(), loss.downtime) {
-        (Some(length), _) => LockCell::plain(format!("for ≤ {}", Outage::Lasts(length))),
-        (None, Some(length)) => LockCell::plain(format!("for {}", Outage::Lasts(length))),
-        (None, None) => LockCell::of("until it is back", Tone::Bad),
+        (Some(length), _) | (None, Some(length)) => LockCell::plain(Outage::Lasts(length).to_string()),
+        (None, None) => LockCell::of("until it returns", Tone::Bad),
     };
     LockCell { evidence: Some(Evidence::ServerLoss), ..cell }
 }
 
 /// The time without a grant, for a sentence outside the table.
 pub(super) fn server_loss_in_words(loss: &ServerLoss) -> String {
-    match loss.nine_of_ten() {
-        Some(length) => format!("for at most {} in 9 of 10 runs", Outage::Lasts(length)),
-        None => server_loss(loss).text,
+    match (loss.nine_of_ten(), loss.downtime) {
+        (Some(length), _) => format!("for at most {} in 9 of 10 runs", Outage::Lasts(length)),
+        (None, Some(length)) => format!("for {}", Outage::Lasts(length)),
+        (None, None) => "until that server returns".to_owned(),
     }
 }

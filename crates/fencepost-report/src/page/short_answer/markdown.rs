@@ -50,7 +50,7 @@ impl ShortAnswer<'_> {
 
     fn markdown_table(&self) -> String {
         let grid = &self.grid;
-        let headings = grid.columns.iter().map(|(family, _)| family.word());
+        let headings = grid.columns.iter().map(|(family, _)| family.label());
         let mut lines = vec![row(["lock"].into_iter().chain(headings).chain([OUTAGE]))];
         lines.push(format!("|{}", " --- |".repeat(grid.columns.len() + 2)));
         for (index, label) in grid.labels.iter().enumerate() {
@@ -75,10 +75,10 @@ fn lock_table(Comparison { table, .. }: &Comparison<'_>) -> String {
     lines.push(format!("|{}", " --- |".repeat(table.locks.len() + 1)));
     for group in &table.groups {
         let empty = std::iter::repeat_n("", table.locks.len());
-        lines.extend(group.question.map(|question| row([question].into_iter().chain(empty))));
+        lines.push(row([group.heading].into_iter().chain(empty)));
         for line in &group.rows {
             let note = line.note.map(|note| format!(" ({note})")).unwrap_or_default();
-            let label = format!("{}{}{note}", if group.question.is_some() { "… " } else { "" }, line.label);
+            let label = format!("… {}{note}", line.label);
             lines.push(row([&*label].into_iter().chain(line.cells.iter().map(|cell| &*cell.text))));
         }
     }

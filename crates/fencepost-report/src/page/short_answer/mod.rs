@@ -20,6 +20,7 @@ mod picks;
 mod record;
 mod terminal;
 
+pub(super) use differences::folder_of;
 pub use terminal::{short_answer, story_command, table_so_far, whole_answer};
 
 use super::{DataSheets, LoadedRun, ReportContext};
@@ -32,7 +33,7 @@ use crate::grid::settings::without_twins;
 use crate::grid::short::{AT_RISK, QUESTION, ShortCell, ShortGrid};
 use crate::grid::{settings, words};
 use differences::Difference;
-use fencepost_explore::grid::{FaultFamily, GridTable};
+use fencepost_explore::grid::{Column, FaultFamily, GridTable};
 use fencepost_job::{JobAnswer, JobKind, Pick, column_of};
 use fencepost_model::Gate;
 use fixes::Code;
@@ -155,9 +156,29 @@ impl<'a> ShortAnswer<'a> {
     /// `None` if the stored run is too old to have its largest faults.
     fn meaning_of_safe(&self) -> Option<String> {
         let limits = self.settings_about(&["faults", "drift", "network"])?;
+        let has_several_kinds = |column: &Column| distinct(&column.faults).len() > 1;
+        let is_pair = |index| FaultFamily::of_column(self.table, index).is_pair();
+        let together = match self.job {
+            Some(_) if (0..self.table.columns.len()).any(is_pair) => {
+                "one kind of fault at a time, or two in a partition"
+            }
+            None if self.table.columns.iter().any(has_several_kinds) => {
+                "the faults of one scenario at a time"
+            }
+            _ => "one kind of fault at a time",
+        };
         Some(format!(
-            "`safe`: no run did the harm, with one kind of fault at a time, {limits}. That is not a proof."
+            "`safe` means that no run failed. That is evidence, not a proof. Tested: {together}, {limits}."
         ))
+    }
+
+    /// Says that the locks are simulated, with which numbers, and for which job.
+    fn what_was_simulated(&self) -> Option<String> {
+        let numbers = self.numbers().map(|numbers| format!("Simulated with these settings: {numbers}."));
+        numbers
+            .into_iter()
+            .chain(self.job.map(assumed::job))
+            .reduce(|numbers, job| format!("{numbers} {job}"))
     }
 
     /// The runs behind the red cells, in the order of the tables.
@@ -309,7 +330,7 @@ fn remarks(job: &JobAnswer) -> Vec<String> {
     for row in job.rows.iter().filter(|row| row.cure_of.is_none() && job.guard.is_some()) {
         all.extend(row.limits.of_data().filter_map(|column| {
             let (measured, safe) = (*job.measured.get(&column.faults)?, column.safe_size()?);
-            let (name, faults) = (&row.name, column.faults.word());
+            let (name, faults) = (&row.name, column.faults.label());
             let mut headroom = row.headroom.iter().filter(|it| column_of(it.hazard) == Some(column.faults));
             (measured > safe && !headroom.any(|it| it.headroom.is_enough())).then(|| {
                 format!("Your measured {faults} of {} is beyond the margin of {name}.", as_set(measured))
@@ -328,7 +349,7 @@ fn ties(grid: &ShortGrid<'_>, job: &JobAnswer) -> Vec<String> {
     let of_column = |(family, cells): &(FaultFamily, Vec<ShortCell<'_>>)| {
         let named = job.rows.iter().zip(cells).filter(|(row, _)| row.cure_of.is_none());
         let margins = Vec::from_iter(named.filter_map(|(_, cell)| Some(&cell.margin?.0)));
-        Some(format!("Under {}, {}.", family.word(), tie(&margins)?))
+        Some(format!("Under {}, {}.", family.label(), tie(&margins)?))
     };
     grid.columns.iter().filter_map(of_column).collect()
 }
@@ -364,7 +385,7 @@ fn keys(grid: &ShortGrid<'_>, job: Option<&JobAnswer>) -> Vec<String> {
 fn fence_key(grid: &ShortGrid<'_>) -> Option<String> {
     let is_fenced = grid.locks.iter().any(|lock| lock.gate().needs_tokens());
     is_fenced.then(|| {
-        "Fenced: reads store the lock's token, and writes check it. See `fencepost explain token`.".to_owned()
+        "Fenced: the database stores the lock's fencing token at each read, and rejects writes with an older one.".to_owned()
     })
 }
 

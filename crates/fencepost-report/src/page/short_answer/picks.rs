@@ -9,43 +9,35 @@ use fencepost_job::{Choice, Fix, JobAnswer, JobKind, Pick, Picks, RowAnswer, Rul
 
 /// The most locks that a headline names for one need.
 const MOST_IN_HEADLINE: usize = 4;
-const HOW_TO_FENCE: &str =
-    "For fencing, reads store the token and writes check it: see `fencepost explain token`.";
+const FENCING: &str = "A fencing token is a number that grows with each grant. The database stores the latest one when \
+    a holder reads, and rejects writes with an older one.";
 
 impl Verdict {
     pub(super) fn of_picks(table: &GridTable, job: &JobAnswer, picks: &Picks) -> Verdict {
         let rows = |pick: &Pick| Vec::from_iter(pick.rows.iter().map(|index| &job.rows[*index]));
         let (work, data) = (rows(&picks.double_work), rows(&picks.correct_data));
         let (mut advice, mut paragraphs) = (Vec::new(), Vec::new());
+        if !data.is_empty() {
+            advice.push(format!("For correctness, take {}", with_fixes(&data)));
+            paragraphs.push(for_correctness(table, job, &picks.correct_data, &data));
+        } else if job.kind.has_data() || work.is_empty() {
+            paragraphs.push(why_none(table, job));
+        }
         if !work.is_empty() {
-            advice.push(format!("{} to avoid double work", with_fixes(&work)));
-            let mut sentences = vec![format!("Double work: {}.", reasons(job, &picks.double_work, "is fit"))];
+            advice.push(format!("For efficiency, take {}", with_fixes(&work)));
+            let why = reasons(job, &picks.double_work, "is fit");
+            let mut sentences =
+                vec![format!("Efficiency means that a rare duplicate of the work is acceptable: {why}.")];
             sentences.extend(survivors(job, &work));
+            sentences
+                .extend(products(table, job, &picks.double_work).into_iter().filter(|_| data.is_empty()));
             paragraphs.push(sentences.join(" "));
         }
-        let mut sentences = Vec::new();
-        if !data.is_empty() {
-            advice.push(format!("{} to keep data correct", with_fixes(&data)));
-            sentences.push(format!(
-                "Correct data: {}.",
-                reasons(job, &picks.correct_data, "protected the data in every run")
-            ));
-            sentences.extend(situation(job, &data));
-            let is_fenced = data.iter().any(|row| row.guarded_by == Some(Fix::Fence));
-            sentences.extend(is_fenced.then(|| HOW_TO_FENCE.to_owned()));
-        } else if job.kind.has_data() || work.is_empty() {
-            sentences.push(why_none(table, job));
-        }
-        let picked = Vec::from_iter(picks.double_work.rows.iter().chain(&picks.correct_data.rows).copied());
-        let models = picked.iter().filter(|index| !is_for_production(&table.locks[**index].head.lock));
-        let models = distinct(models.map(|index| job.rows[*index].lock_name()));
-        sentences.extend((!models.is_empty()).then(|| format!("No product implements {}.", either(models))));
-        sentences.extend(distinct(picked.iter().filter_map(|index| endless_outage(&job.rows[*index]))));
-        paragraphs.extend((!sentences.is_empty()).then(|| sentences.join(" ")));
+        paragraphs.extend(distinct(work.iter().chain(&data).filter_map(|row| endless_outage(row))));
         Verdict {
             headline: match advice.is_empty() {
                 true => "No recommendation".to_owned(),
-                false => format!("Take {}", advice.join(", and ")),
+                false => advice.join(". "),
             },
             reason: paragraphs.join("\n"),
             recommended: match job.choice {
@@ -56,20 +48,47 @@ impl Verdict {
     }
 }
 
+fn for_correctness(table: &GridTable, job: &JobAnswer, pick: &Pick, picked: &[&RowAnswer]) -> String {
+    let has_fix = picked.iter().any(|row| !row.fixes.is_empty());
+    let protected =
+        if has_fix { "protected it in every run with that fix" } else { "protected it in every run" };
+    let mut sentences =
+        vec![format!("Correctness means that the data is never damaged: {}.", reasons(job, pick, protected))];
+    sentences.extend(situation(job, picked));
+    sentences.extend(products(table, job, pick));
+    let is_fenced = picked.iter().any(|row| row.guarded_by == Some(Fix::Fence));
+    sentences.extend(is_fenced.then(|| FENCING.to_owned()));
+    sentences.join(" ")
+}
+
+/// Says which products stand behind the picked locks that are only an algorithm.
+fn products(table: &GridTable, job: &JobAnswer, pick: &Pick) -> Vec<String> {
+    let product = |index: &usize| {
+        let (name, lock) = (job.rows[*index].lock_name(), &table.locks[*index].head.lock);
+        match &**lock {
+            "raft" => Some(format!("Products that work like {name} are etcd and Consul.")),
+            _ if is_for_production(lock) => None,
+            _ => Some(format!("No product implements {name}, so you would have to build it.")),
+        }
+    };
+    distinct(pick.rows.iter().rev().filter_map(product))
+}
+
 /// The condition of the recommended fix, and the fix for a user who cannot meet it.
 fn situation(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
     let Some(Choice::Take(index)) = job.choice else { return None };
-    let row = &job.rows[index];
-    let condition = row.fixes.iter().find_map(|fix| fix.condition())?;
-    let first = match picked.len() {
-        1 => format!("That holds if {condition}."),
-        _ => format!("For {}, that holds if {condition}.", row.lock_name()),
+    let condition_of = |row: &RowAnswer| row.fixes.iter().find_map(|fix| fix.condition());
+    let condition = condition_of(&job.rows[index])?;
+    let bound = Vec::from_iter(picked.iter().filter(|row| condition_of(row) == Some(condition)));
+    let first = match bound.len() == picked.len() {
+        true => format!("That holds if {condition}."),
+        false => format!("For {}, that holds if {condition}.", list(bound.iter().map(|row| row.lock_name()))),
     };
     let Some((_, second)) = alternative(job, index) else { return Some(first) };
-    Some(format!("{first} Otherwise, {}: see `fencepost explain {}`.", second.meaning(), second.term()))
+    Some(format!("{first} Otherwise, {}.", second.meaning()))
 }
 
-/// For example `quorum or raft with fencing`. The locks of a large tie are only counted; the reason names them.
+/// For example `quorum or raft with fencing tokens`. The locks of a large tie are only counted; the reason names them.
 fn with_fixes(rows: &[&RowAnswer]) -> String {
     let all_fixes = distinct(rows.iter().map(|row| &row.fixes));
     let nouns = |fixes: &Vec<Fix>| list(fixes.iter().map(|fix| noun(*fix)));
@@ -88,6 +107,7 @@ fn with_fixes(rows: &[&RowAnswer]) -> String {
 fn noun(fix: Fix) -> &'static str {
     match fix {
         Fix::Expiry => "an expiry",
+        Fix::Fence => "fencing tokens",
         Fix::InTransaction => "its own transaction",
         Fix::VersionCheck => "a version check",
         Fix::SyncStandby => "a synchronous standby",
@@ -102,7 +122,7 @@ fn reasons(job: &JobAnswer, pick: &Pick, all_have: &str) -> String {
     let first = (is_for_data || pick.reasons.is_empty()).then_some(all_have);
     match pick.rows.len() {
         1 => format!("{names} {}", virtues(first, &pick.reasons, job.kind, "it")),
-        _ => format!("{names} tie; each {}", virtues(first, &pick.reasons, job.kind, "each")),
+        _ => format!("{names} are equal here. Each {}", virtues(first, &pick.reasons, job.kind, "each")),
     }
 }
 
@@ -112,7 +132,7 @@ pub(super) fn virtues(first: Option<&str>, rules: &[Rule], kind: JobKind, pronou
     let plain = list(first.into_iter().chain(plain.into_iter().map(|rule| virtue(rule, kind))));
     let ranking = ranking.into_iter().map(|rule| virtue(rule, kind));
     let all = Vec::from_iter([&*plain].into_iter().filter(|it| !it.is_empty()).chain(ranking));
-    all.join(&format!("; among such locks, {pronoun} "))
+    all.join(&format!(". Of the locks that do so, {pronoun} "))
 }
 
 fn is_ranking(rule: Rule, kind: JobKind) -> bool {
@@ -127,13 +147,13 @@ fn is_ranking(rule: Rule, kind: JobKind) -> bool {
 fn virtue(rule: Rule, kind: JobKind) -> &'static str {
     match rule {
         Rule::AcrossMachines => "works across machines",
-        Rule::NoEndlessOutage => "has no endless outage",
-        Rule::NoFlaw => "has no bug or stall",
-        Rule::PreferredFix if !is_ranking(rule, kind) => "needs no version check",
+        Rule::NoEndlessOutage => "frees the lock of a dead holder",
+        Rule::NoFlaw => "showed no bug and never got stuck",
+        Rule::PreferredFix if !is_ranking(rule, kind) => "needs no version column in the data",
         Rule::PreferredFix => "has the fix with the lowest price",
         Rule::NoChange => "needs the fewest changes",
         Rule::FewestServers => "needs the fewest servers",
-        Rule::ShortestOutage => "has at most twice the shortest outage",
+        Rule::ShortestOutage => "is unavailable for at most twice as long as the best",
         Rule::FewestWeaknesses => "survives the most kinds of fault",
         Rule::FewestMessages => "needs the fewest messages",
     }
@@ -148,8 +168,9 @@ fn survivors(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
     };
     let others =
         Vec::from_iter(job.named().filter(survives).filter(|row| !row.is_suspect()).map(|row| &row.name));
-    (!others.is_empty() && !picked.iter().any(survives))
-        .then(|| format!("To go on without one server, take {}.", either(others)))
+    (!others.is_empty() && !picked.iter().any(survives)).then(|| {
+        format!("If the lock has to stay available while one server is down, take {}.", either(others))
+    })
 }
 
 /// The rows that the answer recommends for the job's data, or for the job itself if it has none.

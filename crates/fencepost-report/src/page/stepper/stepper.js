@@ -124,15 +124,37 @@ class Stepper {
   }
 }
 
-const figures = /** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('figure.stepper'));
-const steppers = [...figures].flatMap((figure, index) => {
-  const data = JSON.parse(figure.querySelector('script')?.text ?? '{}');
-  // A story that a later version has stored still has its sentences.
-  return data.format === FORMAT ? [new Stepper(figure, readRun(data), `stepper-${index}`)] : [];
+const figures = [.../** @type {NodeListOf<HTMLElement>} */ (document.querySelectorAll('figure.stepper'))];
+/** @type {Map<HTMLElement, Stepper | undefined>} */
+const steppers = new Map();
+
+/**
+ * Returns the stepper of a figure, which is built at its first use.
+ * @param {HTMLElement} figure
+ */
+function stepperOf(figure) {
+  if (!steppers.has(figure)) {
+    const data = JSON.parse(figure.querySelector('script')?.text ?? '{}');
+    const id = `stepper-${figures.indexOf(figure)}`;
+    // A story that a later version has stored still has its sentences.
+    steppers.set(figure, data.format === FORMAT ? new Stepper(figure, readRun(data), id) : undefined);
+  }
+  return steppers.get(figure);
+}
+
+function buildOpened() {
+  figures.filter((figure) => !figure.closest('details:not([open])')).forEach(stepperOf);
+}
+
+buildOpened();
+// This event does not bubble.
+document.addEventListener('toggle', buildOpened, { capture: true });
+onAddress((story, index) => {
+  const figure = figures.find((it) => (it.closest('article[id]') ?? it).id === story);
+  if (figure && story) stepperOf(figure)?.open(index);
 });
-onAddress((story, index) => steppers.find((it) => it.story.id === story)?.open(index));
 // The only stepper of a page needs no focus, except for the keys that scroll the page.
 document.addEventListener('keydown', (event) => {
   const isForStepper = event.target === document.body && !['ArrowUp', 'ArrowDown', 'Home', 'End'].includes(event.key);
-  if (isForStepper && steppers.length === 1) steppers[0].press(event);
+  if (isForStepper && figures.length === 1) stepperOf(figures[0])?.press(event);
 });

@@ -31,7 +31,7 @@ const MAX_ROWS: usize = 80;
 pub(super) fn lanes(run: &RecordedRun<'_>, options: &ReplayOptions) -> String {
     let focus = Focus::of(run, LaneColumns::max_owners(options.width));
     let (rows, more) = rows(run, &focus, options);
-    let owners = focus.owners.iter().map(|owner| run.roster.owner(*owner).to_owned());
+    let owners = focus.owners.iter().map(|owner| run.roster.owner_label(*owner).to_owned());
     let names =
         [service_name(run.roster)].into_iter().chain(owners).chain([resource_name(run.roster).to_owned()]);
     let marks: Vec<Mark> = rows.iter().map(|row| row.mark.clone()).collect();
@@ -100,7 +100,7 @@ fn notes(run: &RecordedRun<'_>, focus: &Focus, drawn: usize, more: usize) -> Vec
     }
     if !focus.left_out.is_empty() {
         let names =
-            focus.left_out.iter().map(|owner| run.roster.owner(*owner)).collect::<Vec<_>>().join(", ");
+            focus.left_out.iter().map(|owner| run.roster.owner_label(*owner)).collect::<Vec<_>>().join(", ");
         notes.push(format!("also involved: {names} (for more columns, set `COLUMNS=120`)"));
     }
     let others = focus.bystanders(run.roster);

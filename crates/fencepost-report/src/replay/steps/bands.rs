@@ -61,7 +61,7 @@ pub(super) fn bands(run: &RecordedRun<'_>, timeline: &Timeline) -> Vec<Band> {
     let given_up =
         BTreeMap::from_iter(timeline.beliefs.iter().map(|it| (it.tenure, it.until.unwrap_or(OPEN))));
     for promise in &timeline.promises {
-        let (process, owner) = (promise.node, run.roster.owner(promise.owner));
+        let (process, owner) = (promise.node, run.roster.owner_label(promise.owner));
         let text = format!("has granted #{} to {owner}", promise.tenure.0);
         if let (Some((from, reason)), Some(&given_up)) = (promise.gone, given_up.get(&promise.tenure))
             && is_lost_early(promise)

@@ -121,6 +121,11 @@ fn steps_of_events(run: &RecordedRun<'_>, focus: &Focus) -> Vec<Step> {
         _ => {
             let (kind, process, text) = words::describe(run, focus, event)?;
             let is_proof = focus.proof.contains(event);
+            let kind = if kind == StepKind::Event && !is_proof && !focus.follows(event) {
+                StepKind::Detail
+            } else {
+                kind
+            };
             Some(Step { process, is_proof, ..Step::new(index, event.at, kind, text) })
         }
     };

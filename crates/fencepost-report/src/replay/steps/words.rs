@@ -75,7 +75,7 @@ fn client(roster: &Roster, focus: &Focus, event: &ClientEvent) -> Option<Describ
             return Some((Fault, owner.map(|owner| roster.process_of(owner)), text));
         }
     };
-    Some((kind, Some(roster.process_of(owner)), format!("{} {predicate}", roster.owner(owner))))
+    Some((kind, Some(roster.process_of(owner)), format!("{} {predicate}", roster.owner_label(owner))))
 }
 
 fn store(roster: &Roster, event: &StoreEvent) -> Option<Described> {
@@ -101,7 +101,7 @@ fn tenure(roster: &Roster, event: &TenureEvent) -> Option<Described> {
         |promised: Option<Span>| promised.map_or(String::new(), |it| format!(" for {}", it.in_seconds()));
     let (kind, node, predicate) = match *event {
         TenureEvent::Granted { tenure, node, tag, promised, token, .. } => {
-            let (owner, lease, token) = (roster.owner(tag.owner), lease(promised), with_token(token));
+            let (owner, lease, token) = (roster.owner_label(tag.owner), lease(promised), with_token(token));
             (Main, node, format!("grants #{} to {owner}{lease}{token}", tenure.0))
         }
         TenureEvent::Extended { tenure, node, promised } => {
@@ -117,9 +117,11 @@ fn tenure(roster: &Roster, event: &TenureEvent) -> Option<Described> {
                 format!("the lease of #{} ends on {}", tenure.0, roster.process(node)),
             ));
         }
-        TenureEvent::Waits { tag, node, .. } => (Detail, node, format!("queues {}", roster.owner(tag.owner))),
+        TenureEvent::Waits { tag, node, .. } => {
+            (Detail, node, format!("queues {}", roster.owner_label(tag.owner)))
+        }
         TenureEvent::WaitsNoMore { tag, node, .. } => {
-            (Detail, node, format!("takes {} off the queue", roster.owner(tag.owner)))
+            (Detail, node, format!("takes {} off the queue", roster.owner_label(tag.owner)))
         }
     };
     by(roster, kind, node, &predicate)
@@ -135,7 +137,7 @@ fn resource(roster: &Roster, event: &ResourceEvent, remark: Option<&str>) -> Des
         Access::Charge { job, .. } => format!("has job {job} done"),
     };
     let remark = remark.map_or(String::new(), |remark| format!(", {remark}"));
-    let text = format!("{} (#{}) {predicate}{remark}", roster.owner(tag.owner), tenure.0);
+    let text = format!("{} (#{}) {predicate}{remark}", roster.owner_label(tag.owner), tenure.0);
     (Operation, roster.process_at(access.site()), text)
 }
 
@@ -143,7 +145,7 @@ fn world(run: &RecordedRun<'_>, event: &WorldEvent) -> Option<Described> {
     let roster = run.roster;
     let on = |machine, predicate: &str| by(roster, Fault, run.process_on(machine)?, predicate);
     let of_owner = |kind, owner, predicate: &str| {
-        Some((kind, Some(roster.process_of(owner)), format!("{} {predicate}", roster.owner(owner))))
+        Some((kind, Some(roster.process_of(owner)), format!("{} {predicate}", roster.owner_label(owner))))
     };
     match *event {
         WorldEvent::Fired { fault, ref struck, .. }

@@ -34,13 +34,13 @@ pub(super) fn bars(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
         outage_bar(svg, layout, outage);
     }
     for (column, promise) in &layout.intervals.promises {
-        let title = format!("the promised time of #{} is over", promise.tenure.0);
+        let title = format!("the guaranteed time of #{} is over", promise.tenure.0);
         let wide = layout.columns.promise_width();
         let bar = (layout.columns.promise(*column), wide);
         ticks(svg, layout, bar, &promise.extended, (promise.ended, wide / 3, &title));
     }
     for (lane, belief) in &layout.intervals.beliefs {
-        let (number, owner) = (belief.tenure.0, layout.run.roster.owner(belief.owner));
+        let (number, owner) = (belief.tenure.0, layout.run.roster.owner_label(belief.owner));
         let title = format!("the deadline of #{number} passes on the clock of {owner}");
         ticks(
             svg,
@@ -56,19 +56,20 @@ pub(super) fn bars(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
 fn grant_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, promise: &PromisePeriod) {
     let (roster, wide) = (layout.run.roster, layout.columns.promise_width());
     let (top, bottom) = layout.vertical_extent(promise.from, promise.gone.map(|(gone, _)| gone));
-    let (number, node, owner) = (promise.tenure.0, roster.process(promise.node), roster.owner(promise.owner));
-    let title = format!("{node} promises #{number} to {owner}{}", with_token(promise.token));
+    let (number, node, owner) =
+        (promise.tenure.0, roster.process(promise.node), roster.owner_label(promise.owner));
+    let title = format!("{node} guarantees #{number} to {owner}{}", with_token(promise.token));
     let times = layout.times(promise.from, promise.gone.map(|(gone, _)| gone));
     if is_lost_early(promise) {
         let end = promise.ended.map_or(layout.scale.bottom, |ended| layout.event(ended));
-        let tooltip = format!("the state of #{number} is gone, and its promise to {owner} still stands");
+        let tooltip = format!("the state of #{number} is gone, and its guarantee to {owner} still stands");
         svg.rect((x, bottom, wide, (end - bottom).max(4)), "owed", &tooltip);
     }
-    svg.rect((x, top, wide, (bottom - top).max(4)), "promise", &format!("{title}: {times}"));
+    svg.rect((x, top, wide, (bottom - top).max(4)), "guarantee", &format!("{title}: {times}"));
 }
 
 fn belief_bar(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, x: i64, belief: &BeliefPeriod) {
-    let (owner, until) = (layout.run.roster.owner(belief.owner), belief.until);
+    let (owner, until) = (layout.run.roster.owner_label(belief.owner), belief.until);
     let (top, bottom) = layout.vertical_extent(belief.from, until);
     let (number, times) = (belief.tenure.0, layout.times(belief.from, until));
     let title = format!("{owner} believes that it holds #{number}{}: {times}", with_token(belief.token));

@@ -60,7 +60,8 @@ impl<'a> DiagramLayout<'a> {
             has_flags: rows.iter().any(|row| !row.flags.is_empty()),
         };
         let columns = if is_narrow {
-            let owners = focus.owners.iter().map(|owner| TextStyle::HEADING.width(run.roster.owner(*owner)));
+            let owners =
+                focus.owners.iter().map(|owner| TextStyle::HEADING.width(run.roster.owner_label(*owner)));
             let heads = (TextStyle::HEADING.width(&service_name(run.roster)), owners.max().unwrap_or(0));
             let time = rows.last().map_or(0, |row| TextStyle::TIME.width(&row.at.in_seconds()));
             ColumnLayout::narrow(contents.promises, contents.owners, heads, time)

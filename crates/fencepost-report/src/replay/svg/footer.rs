@@ -101,7 +101,7 @@ fn bar_entries(intervals: &Intervals, entry: &mut impl FnMut(bool, &str, DrawSym
     let bar = |class| move |svg: &mut SvgWriter, x, y| svg.rect((x + 6, y - 6, BAR, 12), class, "");
     entry(!intervals.promises.is_empty() || !intervals.beliefs.is_empty(), "holds the lock", &bar("belief"));
     let has_owed = intervals.promises.iter().any(|(_, promise)| is_lost_early(promise));
-    entry(has_owed, "promised, but lost by the store", &bar("owed"));
+    entry(has_owed, "guaranteed, but lost by the store", &bar("owed"));
     let has_deadline = intervals.beliefs.iter().any(|(_, belief)| belief.deadline.is_some())
         || intervals.promises.iter().any(|(_, promise)| promise.ended.is_some());
     entry(has_deadline, "lease or deadline ends", &|svg, x, y| {
@@ -175,7 +175,7 @@ fn notes(layout: &DiagramLayout<'_>) -> Vec<String> {
         });
     }
     if !focus.left_out.is_empty() {
-        let names: Vec<&str> = focus.left_out.iter().map(|owner| roster.owner(*owner)).collect();
+        let names: Vec<&str> = focus.left_out.iter().map(|owner| roster.owner_label(*owner)).collect();
         notes.push(format!("also involved, but not shown: {}", names.join(", ")));
     }
     let others = focus.bystanders(roster);

@@ -223,7 +223,7 @@ fn heads(svg: &mut SvgWriter, layout: &DiagramLayout<'_>, form: PictureForm) {
                 (place(layout.columns.promise(0)), service_name(layout.run.roster), "grants the lock")
             }
             Lane::Owner(index) => {
-                let name = layout.run.roster.owner(layout.focus.owners[index]).to_owned();
+                let name = layout.run.roster.owner_label(layout.focus.owners[index]).to_owned();
                 (place(layout.columns.owner(index)), name, "client")
             }
             Lane::Resource | Lane::Across => {

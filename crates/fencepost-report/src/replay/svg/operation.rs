@@ -34,7 +34,7 @@ fn arrival(
 ) {
     let ResourceEvent::Decided { tag, tenure, access, token, accepted, sent, .. } = decided;
     let (x, y, is_wrong) = (layout.columns.resource, placed.y, !row.flags.is_empty());
-    let owner = layout.run.roster.owner(tag.owner);
+    let owner = layout.run.roster.owner_label(tag.owner);
     let token = with_token(*token);
     let what = match access {
         Access::Read { version } => format!("read of version {version}"),
@@ -52,7 +52,7 @@ fn arrival(
     };
     let gate = if *accepted { "taken" } else { "refused" };
     let title = format!(
-        "{what} by {owner} (tenure #{}{token}), sent at {}, {gate} at {}",
+        "{what} by {owner} (turn #{}{token}), sent at {}, {gate} at {}",
         tenure.0,
         sent.in_seconds(),
         row.at.in_seconds()
@@ -115,7 +115,7 @@ fn delayed_arrow(
     let is_wrong = !row.flags.is_empty();
     let (x, end) = (layout.columns.flights + 6 + column.min(2) * FLIGHT, layout.columns.resource - 7);
     let lasted = row.at.since(operation.sent).in_seconds();
-    let title = format!("from {}: {lasted} under way", layout.run.roster.owner(operation.owner));
+    let title = format!("from {}: {lasted} under way", layout.run.roster.owner_label(operation.owner));
     let is_departure = |row: &Row| row.departs == Some(operation.tenure) && row.at == operation.sent;
     // Start the arrow at the row in which the operation was sent. If its owner is not shown, there is no such
     // row, so start at the height of the send time.
@@ -137,16 +137,16 @@ fn links(svg: &mut SvgWriter, layout: &DiagramLayout<'_>) {
     for (_, violation) in layout.run.violations() {
         let (earlier, tooltip) = match &violation.evidence {
             Evidence::Inversion { early, early_at, newer, .. } => {
-                let tooltip = format!("an operation of the newer tenure #{} came before", newer.0);
+                let tooltip = format!("an operation of the newer turn #{} came before", newer.0);
                 (row_of_operation(layout, early, Some(*early_at)), tooltip)
             }
             Evidence::LostUpdate { site, first, first_tenure, .. } => {
                 let tooltip = match site {
                     Site::Resource => format!(
-                        "the write of tenure #{} is lost: both were made from one version",
+                        "the write of turn #{} is lost: both were made from one version",
                         first_tenure.0
                     ),
-                    Site::Provider => format!("done before, for tenure #{}", first_tenure.0),
+                    Site::Provider => format!("done before, for turn #{}", first_tenure.0),
                 };
                 (row_of_operation(layout, first, None), tooltip)
             }

@@ -65,7 +65,7 @@ impl Row {
     /// Prefixes the text with the owner's name, for layouts that show it outside the owner's lane.
     pub fn name_owner(&mut self, roster: &Roster, owners: &[OwnerId]) {
         if let Lane::Owner(index) = self.lane {
-            self.text = format!("{} {}", roster.owner(owners[index]), self.text);
+            self.text = format!("{} {}", roster.owner_label(owners[index]), self.text);
         }
         // To save space, drop the resource's response unless it is a refusal or a part of the proof.
         if let Some(answer) = self.answer.take().filter(|it| self.is_proof || it.ends_with("refused")) {
@@ -196,7 +196,7 @@ fn of_events(run: &RecordedRun<'_>, focus: &Focus, every_event: bool) -> Vec<Row
         if let Some(operation) = row.delayed_operation(run)
             && let Some(answer) = row.answer.take()
         {
-            row.text += &format!(" of {}: {answer}", run.roster.owner(operation.owner));
+            row.text += &format!(" of {}: {answer}", run.roster.owner_label(operation.owner));
             row.lane = Lane::Resource;
         }
         rows.push(row);

@@ -2,7 +2,9 @@
 
 use super::CompareArgs;
 use crate::command::outcome::SweepResults;
-use crate::output::{for_stderr, is_stdout_closed, print, print_data, print_stderr, terminal_width};
+use crate::output::{
+    for_stderr, is_stdout_closed, lines_above_progress, print, print_data, print_stderr, terminal_width,
+};
 use crate::progress::Progress;
 use fencepost_job::{JobEvent, Workbench};
 use fencepost_report::page::table_so_far;
@@ -34,7 +36,7 @@ impl<'a> LiveOutput<'a> {
             JobEvent::Searches { done, of } => self.progress.count("searches", done, of),
             JobEvent::Cells(so_far) if !self.args.is_json() && self.progress.is_visible() => {
                 let (table, answer) = so_far();
-                let lines = table_so_far(&table, &answer, terminal_width());
+                let lines = table_so_far(&table, &answer, terminal_width(), lines_above_progress());
                 self.progress.show_above(&for_stderr(&lines));
             }
             JobEvent::Cells(_) => {}

@@ -4,10 +4,11 @@
 use super::source::{CRATE, Source, is_checkout};
 use super::{check_free, unwritable, write};
 use crate::output_file::create_new_folder;
+use crate::relative_path::relative_path;
 use crate::typed_command::quoted_path;
 use clap::ValueEnum;
 use fencepost_sweep::{Catalogue, Refused};
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 use std::{fs, io};
 use toml::Value;
 
@@ -165,7 +166,7 @@ fn describe(folder: &Path, template: LockTemplate) -> String {
         "Wrote  {folder}: a lock that works, in {place}, and its tests\n\
          Next   cd {typed}\n\
          \x20      cargo test\n\n\
-         Then change the lock, and test again: each broken promise comes with its story.\n\
+         Then change the lock, and test again: each broken guarantee comes with its story.\n\
          For a longer search: cargo run -- verify\n\
          For its margins:     cargo run -- compare\n\
          To run it on {real}\n"
@@ -223,18 +224,6 @@ fn filled(
     text.replace("{{source}}", source).replace("{{rust}}", env!("CARGO_PKG_RUST_VERSION"))
 }
 
-/// The relative path from one absolute folder to another.
-fn relative_path(here: &Path, there: &Path) -> PathBuf {
-    let (mut from, mut to) = (here.components().peekable(), there.components().peekable());
-    while from.peek().is_some() && from.peek() == to.peek() {
-        from.next();
-        to.next();
-    }
-    let up = from.map(|_| Component::ParentDir.as_os_str());
-    let way: PathBuf = up.chain(to.map(Component::as_os_str)).collect();
-    if way.as_os_str().is_empty() { PathBuf::from(".") } else { way }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -275,14 +264,6 @@ mod tests {
         ] {
             assert!(check_name(&catalogue, name).is_err(), "{name}");
         }
-    }
-
-    #[test]
-    fn relative_paths_go_up_and_down() {
-        let way = |here, there| relative_path(Path::new(here), Path::new(there));
-        assert_eq!(way("/a/b/mine", "/a/fencepost/crates"), Path::new("../../fencepost/crates"));
-        assert_eq!(way("/a", "/a/b"), Path::new("b"));
-        assert_eq!(way("/a", "/a"), Path::new("."));
     }
 
     #[test]

@@ -152,7 +152,7 @@ fn answer(
         progress.set_message(&format!(
             "{name} · {} · {}",
             counted(tally.coverage.runs, "run"),
-            counted(broken, "broken promise")
+            counted(broken, "broken guarantee")
         ));
         for (cause, property, violation, roster) in tally.named_findings() {
             if printed.lock().is_ok_and(|mut all| all.insert(cause.to_owned())) {

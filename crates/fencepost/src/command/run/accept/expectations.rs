@@ -79,7 +79,7 @@ fn accepted(row: &StoredRow, property: &StoredProperty, weaker: bool) -> Option<
         PropertyResult::NeverBroke => Some(NewExpectation::Held),
         PropertyResult::BrokeInsideClaims => {
             print_stderr(&format!(
-                "note: {case} breaks {name}, which its lock promises to prevent: this is never accepted\n"
+                "note: {case} breaks {name}, which its lock guarantees to prevent: this is never accepted\n"
             ));
             None
         }
