@@ -7,7 +7,7 @@ const PAGE = 'compare.html';
 const row = (page, label) => page.locator('#locks tr').filter({ has: page.getByRole('rowheader', { name: label }) });
 
 testPage('each red cell opens a run of its own lock, at its own harm', PAGE, {}, async (page) => {
-  const harms = [['a crash', /exclusive-belief/], ['a pause', /exclusive-belief/], ['Does fencing', /fencing/]];
+  const harms = [['a crash', /exclusive-belief/], ['a GC pause', /exclusive-belief/], ['protect data', /fencing/]];
   for (const [label, harm] of harms) {
     const links = await row(page, label).locator('td.is-bad a').all();
     assert.ok(links.length > 0, label);
@@ -16,6 +16,7 @@ testPage('each red cell opens a run of its own lock, at its own harm', PAGE, {},
       const story = page.locator(await link.getAttribute('href'));
       assert.match(await story.locator('h3').innerText(), column === 0 ? /^redis/ : /^redlock/);
       assert.match(await now(story), harm);
+      assert.match(await story.innerText(), /c\d held the lock[^]*c\d then got the lock/);
     }
   }
   for (const link of await page.locator('#answer td.is-bad a').all()) {
@@ -37,6 +38,14 @@ testPage('the keys work after a link, and the address keeps the step', PAGE, {},
   assert.ok(await story.locator('.stepper').isVisible());
 });
 
+testPage('a stepper is built when its story is opened', PAGE, {}, async (page) => {
+  const built = () => page.locator('.stepper .now').count();
+  assert.equal(await built(), 0);
+  await row(page, 'a crash').locator('td a').first().click();
+  await page.waitForFunction(() => document.activeElement.matches('.stepper'));
+  assert.equal(await built(), 1);
+});
+
 testPage('each link within the page has one target', PAGE, {}, async (page) => {
   const count = (link) => document.querySelectorAll(`[id="${link.hash.slice(1)}"]`).length;
   const links = await page.locator('a[href^="#"]').all();
@@ -45,11 +54,13 @@ testPage('each link within the page has one target', PAGE, {}, async (page) => {
 });
 
 testPage('the chart of a lost server has the times of its row', PAGE, {}, async (page) => {
-  const inTable = await row(page, 'after a server is lost').locator('td').allInnerTexts();
+  await row(page, 'server loss').locator('td a').last().click();
+  const inTable = await row(page, 'server loss').locator('td').allInnerTexts();
   assert.deepEqual(await page.locator('#lost-server .range > :last-child').allInnerTexts(), inTable);
 });
 
 testPage('the code has its imports, and a button copies it', PAGE, { permissions: ['clipboard-read', 'clipboard-write'] }, async (page) => {
+  await page.locator('details:has(pre) > summary').first().click();
   await page.getByRole('button', { name: 'Copy' }).first().click();
   await page.getByRole('button', { name: 'Copied' }).waitFor();
   assert.match(await page.evaluate(() => navigator.clipboard.readText()), /^from interfaces import [^]*UPDATE orders/);

@@ -30,8 +30,8 @@ testPage('the keyboard leads from a lost update back to the split brain', 'split
   assert.equal(await page.locator('.graph line.message.current').count(), 1);
 
   await pressUntil(page, 'Shift+ArrowLeft', /✗ exclusive-belief/);
-  assert.match(await state(page, 'redis-1'), /^old leader has granted #\d+ to c1\.1.* cut off from redis-2, /);
-  assert.match(await state(page, 'redis-2'), /^leader has granted #\d+ to c[23]\.1 cut off from redis-1/);
+  assert.match(await state(page, 'redis-1'), /^old leader has granted #\d+ to c1.* cut off from redis-2, /);
+  assert.match(await state(page, 'redis-2'), /^leader has granted #\d+ to c[23] cut off from redis-1/);
   assert.equal((await states(page)).filter((it) => it.startsWith('holds #')).length, 2);
 
   await pressUntil(page, 'Shift+ArrowLeft', /redis-2 becomes the leader/);
@@ -106,6 +106,7 @@ testPage('each story of a report steps by itself', 'report.html', {}, async (pag
   await page.evaluate(() => document.querySelectorAll('details').forEach((it) => (it.open = true)));
   const [first, second] = await page.locator('.stepper').all();
   assert.equal(await page.locator('.stepper').count(), await page.locator('article[id^="story-"]').count());
+  await second.getByRole('slider').waitFor();
   const before = [await position(first), await position(second)];
   assert.match(await now(second), /✗/);
   await second.press('ArrowLeft');

@@ -4,7 +4,7 @@ use crate::support::{CATALOGUE, ROOT, TempProject};
 use fencepost::ScenarioIndex;
 use fencepost_job::{JobAnswer, Tolerated};
 use fencepost_model::Span;
-use fencepost_report::page::{DataSheets, LoadedRun, page, short_answer};
+use fencepost_report::page::{DataSheets, LoadedRun, page, short_answer, whole_answer};
 use fencepost_sweep::store::StoredSweep;
 use flate2::{Compression, read::GzDecoder, write::GzEncoder};
 use std::fs::File;
@@ -27,6 +27,12 @@ fn archive(name: &str) -> PathBuf {
 fn worded(loaded: &LoadedRun) -> String {
     let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
     anstream::adapter::strip_str(&short_answer(loaded, &sheets, 100)).to_string()
+}
+
+/// The same with `-v`.
+fn with_details(loaded: &LoadedRun) -> String {
+    let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
+    anstream::adapter::strip_str(&whole_answer(loaded, &sheets, 100)).to_string()
 }
 
 fn stored(name: &str) -> String {
@@ -60,14 +66,15 @@ fn one_lock_gets_its_margins_and_the_settings_that_widen_them() {
         &stored("redis"),
         &[
             "lease 6 s, no renewal, work up to 1 s",
-            "redis restart < 1.2 s safe partition > 780 ms jump > 4.8 s pause > 4.8 s",
-            "redis-fenced restart < 1.2 s safe safe safe safe",
+            "redis + version check redis-fenced crash restart < 1.2 s safe restart < 1.2 s",
+            "partition safe safe safe delayed write partition > 780 ms safe safe",
+            "clock skew jump > 4.8 s safe safe pause pause > 4.8 s safe safe",
             "refused holders redis-fenced: any crash",
             "--write-timeout 1s → 4s gives partition > 3.1 s",
             "ttl 6s → 12s gives jump > 10 s and pause > 10 s",
             "persistence none → aof-always gives no damage",
             "redis keeps the lock in memory, and its lease follows the wall clock.",
-            "After the loss of a server, nobody gets redis until it is back.",
+            "After the loss of a server, redis is unavailable until that server returns.",
         ],
     );
 }
@@ -83,11 +90,8 @@ fn only_a_time_that_was_measured_so_is_given_for_nine_of_ten_runs() {
             }
         })
     };
-    assert_says(
-        &with_percentile(Some(90)),
-        &["after a server is lost for ≤ 1.1 s", "≤ holds for 9 of 10 runs"],
-    );
-    assert_says(&with_percentile(None), &["after a server is lost for 1.1 s"]);
+    assert_says(&with_percentile(Some(90)), &["server loss 1.1 s 1.1 s (90th percentile) holder crash"]);
+    assert_says(&with_percentile(None), &["server loss 1.1 s 1.1 s holder crash"]);
 }
 
 #[test]
@@ -95,29 +99,33 @@ fn two_locks_get_their_differences_and_a_choice_for_each_need() {
     assert_says(
         &stored("two-locks"),
         &[
-            "Does fencing protect the data? by transaction has no tokens",
-            "after the holder dies for 2 h 11 min for 30 s",
-            "pg-advisory-lock: the server notices a dead holder late",
-            "the lock is kept in memory in memory",
-            "its lease follows its session the wall clock",
-            "redisson-rlock: the lease ends during a pause",
-            "Take redisson-rlock to avoid double work, and pg-advisory-lock with its own transaction",
+            "protect data by transaction no tokens",
+            "holder crash 2 h 11 min 30 s",
+            "lock state in memory in memory",
+            "lease clock session wall clock",
+            "For correctness, take pg-advisory-lock with its own transaction. For efficiency, take redisson-rlock.",
             "With pg-advisory-lock, a failover or restore strikes the data too",
             "What should you know about the library?",
+        ],
+    );
+    assert_says(
+        &with_details(&loaded("two-locks")),
+        &[
+            "pg-advisory-lock: the server notices a dead holder late",
+            "redisson-rlock: the lease ends during a pause",
         ],
     );
 }
 
 #[test]
 fn a_lock_that_promises_nothing_is_not_said_to_exclude_nobody() {
-    let text = edited("two-locks", |answer| {
-        for found in answer.rows.iter_mut().flat_map(|row| &mut row.two_holders) {
-            if let Tolerated::Margin(margin) = &mut found.tolerated {
-                margin.exceeded.clear();
-            }
+    let mut loaded = loaded("two-locks");
+    for found in loaded.answer.iter_mut().flat_map(|it| &mut it.rows).flat_map(|row| &mut row.two_holders) {
+        if let Tolerated::Margin(margin) = &mut found.tolerated {
+            margin.exceeded.clear();
         }
-    });
-    assert_says(&text, &["redisson-rlock: a holder loses the lock without noticing"]);
+    }
+    assert_says(&with_details(&loaded), &["redisson-rlock: a holder loses the lock without noticing"]);
 }
 
 #[test]
@@ -126,7 +134,20 @@ fn a_headline_counts_the_locks_of_a_large_tie() {
         let tied = &mut answer.picks.as_mut().unwrap().correct_data.rows;
         *tied = tied.repeat(5);
     });
-    assert_says(&text, &["and one of 5 locks with its own transaction to keep data correct"]);
+    assert_says(&text, &["For correctness, take one of 5 locks with its own transaction"]);
+}
+
+/// Code keeps its lines, because a reader copies it.
+#[test]
+fn every_table_and_sentence_fits_80_columns() {
+    for (name, _) in COMMANDS {
+        let loaded = loaded(name);
+        let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
+        let text = anstream::adapter::strip_str(&short_answer(&loaded, &sheets, 80)).to_string();
+        let before_code = text.split("The code to write").next().unwrap();
+        assert!(before_code.lines().all(|line| line.chars().count() <= 80), "{text}");
+        assert!(before_code.matches("a partition  ").count() <= 1, "the table is split:\n{text}");
+    }
 }
 
 #[test]

@@ -69,7 +69,7 @@ fn the_gallery_has_every_section_lock_and_library() {
     }
 }
 
-/// A clone has no stored runs, so each command has to name a shipped scenario or a file of the repository.
+/// A clone has no stored runs, so each command has to name a shipped scenario or a file of the repository, from the gallery's folder.
 #[test]
 fn the_commands_of_the_gallery_name_files_of_the_repository() {
     for file in ["index.html", "comparison.html", "systems.html"] {
@@ -78,7 +78,8 @@ fn the_commands_of_the_gallery_name_files_of_the_repository() {
         let files = BTreeSet::from_iter(cases.filter_map(|case| Some(case.split_once(".toml")?.0)));
         assert!(!files.is_empty(), "{file}");
         for name in files {
-            let is_kept = !name.starts_with("target/") && Path::new(&format!("{ROOT}/{name}.toml")).is_file();
+            let path = format!("{ROOT}/reports/gallery/{name}.toml");
+            let is_kept = !name.contains("target/") && Path::new(&path).is_file();
             assert!(is_kept, "{file} names {name}.toml: run `cargo xtask gallery`");
         }
     }

@@ -88,7 +88,14 @@ const LATE_RELEASE: &str = "title = 'Late'\nseeds = 3\nlength = '12s'\nsettings 
 fn a_story_shows_the_client_whose_late_request_did_the_harm() {
     let project = project();
     project.write("late.toml", format!("lock = 'blind'\n{LATE_RELEASE}"));
-    project.run("replay late.toml/blind@exclusion").expect(1, &["A request of c1.1's release, sent at"]);
+    project.run("replay late.toml/blind@exclusion").expect(
+        1,
+        &[
+            "A request of c1's release, sent at",
+            "Before it got the lock",
+            "A request of c1's release took 4.0 s",
+        ],
+    );
 }
 
 #[cfg(all(madsim, target_os = "linux", target_env = "gnu"))]

@@ -1,6 +1,6 @@
 //! Writes pages with steppers, and runs the tests in `tests/browser` on them in Chromium.
 
-use crate::support::{CATALOGUE, INDEX, ROOT, TempProject, command_in, succeed};
+use crate::support::{BINARY, CATALOGUE, INDEX, ROOT, TempProject, command_in, succeed};
 use fencepost_model::{ClientEvent, Event, EventKind, Finding, ProcessId, TraceEvent};
 use fencepost_report::replay_html;
 use fencepost_sim::Runtime;
@@ -51,12 +51,15 @@ fn a_browser_steps_through_a_split_brain() {
         .run("verify sql-release-no-owner-check/by-name --first --effort 0.1 --html verify.html")
         .expect(1, &[]);
     project.run("compare redis redlock --lease 2s --html compare.html").expect(0, &[]);
+    project.run("compare redis redlock quorum --lease 2s --out sent").expect(0, &[]);
+    std::fs::create_dir(project.path("inbox")).unwrap();
+    std::fs::rename(project.path("sent"), project.path("inbox/from a colleague")).unwrap();
     project.write("markup.html", page_with_markup());
     let mut node = command_in(
         format!("{ROOT}/tests/browser"),
         "node",
-        "--test --test-reporter tap --test-concurrency 1 stepper.test.js answer.test.js",
+        "--test --test-reporter tap --test-concurrency 1 stepper.test.js answer.test.js sent.test.js",
     );
-    let output = succeed(node.env("PAGES", project.folder.path()));
+    let output = succeed(node.env("PAGES", project.folder.path()).env("FENCEPOST", BINARY));
     assert!(output.contains("# skipped 0") && !output.contains("# pass 0"), "{output}");
 }

@@ -346,8 +346,9 @@ fn check(suite: &Suite) {
     if suite.options.contains(&"--grid") {
         suite.assert_terminal_grid(&first.stdout, &stored);
         suite.assert_markdown_grid(&project.read("summary.md"), &stored);
+        project.run("report out --out out/again.html").expect(0, &[]);
         assert!(
-            project.read("out/index.html") == report(""),
+            project.read("out/index.html") == project.read("out/again.html"),
             "`run --grid` and `report` write the same page"
         );
     } else {

@@ -50,16 +50,16 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     let readme = readme();
     let shown = readme.split("```text\n").nth(1).and_then(|rest| rest.split("```").next()).unwrap();
     assert!(
-        shown.contains("What gives it two holders?") && output.stdout.contains(shown),
+        shown.contains("Mutual exclusion breaks on") && output.stdout.contains(shown),
         "the README needs:\n{}",
         output.stdout
     );
     let is_command = |line: &&str| line.contains(" replay ");
     let mut prose = output.stdout.lines().filter(|line| !is_command(line));
-    assert!(prose.all(|line| line.chars().count() <= 100), "{}", output.stdout);
+    assert!(prose.all(|line| line.chars().count() <= 80), "{}", output.stdout);
     let page = project.read("reports/latest/index.html");
     let order = [
-        "<h1>Take redis to avoid double work, and quorum or raft with fencing",
+        "<h1>For correctness, take quorum or raft with fencing tokens. For efficiency, take redis",
         "<table class=\"short locks\"",
         "The safe range of each lock",
         "The time without a grant after a server is lost",
@@ -77,7 +77,12 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
     );
     for form in ["--decision", "--summary"] {
         let text = project.run(&format!("report {form}")).expect(0, &[]);
-        let order = ["# Take redis", "| What gives it two holders?", "| lock | crash", "UPDATE orders"];
+        let order = [
+            "# For correctness, take quorum",
+            "Mutual exclusion breaks on",
+            "| lock | crash",
+            "UPDATE orders",
+        ];
         assert!(
             text.starts_with(order[0]) && order.map(|mark| text.find(mark).expect(mark)).is_sorted(),
             "{text}"
@@ -202,7 +207,7 @@ fn a_clock_that_jumps_during_the_acquire_is_blamed_and_told() {
     project.run("run s.toml --grid --ask").expect(0, &["data"]);
     project
         .run("replay s.toml/sql-lease@data")
-        .expect(1, &["had its clock changed", "the clock of database was set"]);
+        .expect(1, &["had its clock changed", "a wall clock jumped, at least that of database"]);
 }
 
 #[test]

@@ -99,7 +99,7 @@ fn a_run_without_the_violation_cannot_be_shrunk() {
 fn the_cause_stays_and_gives_the_title() {
     let smaller = shrunk_from("pause-past-lease/plain", "exclusive-effect");
     assert!(
-        smaller.text.starts_with("format = 10\ntitle = \"A pause: damage done\"\nseeds"),
+        smaller.text.starts_with("format = 10\ntitle = \"A pause: a stale write\"\nseeds"),
         "{}",
         smaller.text
     );

@@ -402,11 +402,11 @@ mod tests {
         let (roster, overlap) = (testing::roster(), &first_violation(property_name::EXCLUSIVE_BELIEF));
         assert_eq!(
             violation(property_name::EXCLUSIVE_BELIEF, overlap, &roster),
-            "c1.1 and c2.1 both thought that they held `orders` for 0.469s (9.431s to 9.900s)"
+            "c1 and c2 both thought that they held `orders` for 0.469s (9.431s to 9.900s)"
         );
         assert_eq!(
             violation(property_name::EXCLUSIVE_GRANT, overlap, &roster),
-            "`orders` was granted to c1.1 and to c2.1 at the same time for 0.469s (9.431s to 9.900s)"
+            "`orders` was granted to c1 and to c2 at the same time for 0.469s (9.431s to 9.900s)"
         );
     }
 
@@ -415,7 +415,7 @@ mod tests {
         let (roster, inversion) = (testing::roster(), &first_violation(property_name::EXCLUSIVE_EFFECT));
         assert_eq!(
             violation(property_name::EXCLUSIVE_EFFECT, inversion, &roster),
-            "a write of c1.1 (turn #1) was accepted 0.975s after c2.1 (turn #2), a newer holder of `orders`, had \
+            "a write of c1 (turn #1) was accepted 0.975s after c2 (turn #2), a newer holder of `orders`, had \
              read or written"
         );
     }
@@ -434,8 +434,8 @@ mod tests {
             };
             violation(property_name::FENCING, &Violation { evidence, ..some.clone() }, &roster)
         };
-        assert_eq!(text_of(3), "c2.1 got token 1 for turn #5 of `orders`, but turn #3 before it had token 4");
-        assert_eq!(text_of(5), "c2.1 got two tokens, 4 and 1, for turn #5 of `orders`");
+        assert_eq!(text_of(3), "c2 got token 1 for turn #5 of `orders`, but turn #3 before it had token 4");
+        assert_eq!(text_of(5), "c2 got two tokens, 4 and 1, for turn #5 of `orders`");
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Writes to standard output and standard error, in colour if they are terminals. Everything is escaped
 //! here, because almost any output may contain text of the user's.
 
-use crate::typed_command::as_typed;
+use crate::typed_command::{as_typed, folded, program};
 use fencepost_report::inert::{for_programs, for_terminal};
 use fencepost_sweep::Exit;
 use std::io::{ErrorKind, Write};
@@ -13,7 +13,12 @@ static IS_CLOSED: AtomicBool = AtomicBool::new(false);
 
 /// Prints text for people. Suggested commands are adapted to how the user started fencepost.
 pub(crate) fn print(text: &str) {
-    write_stdout(&for_terminal(&as_typed(text)));
+    let text = as_typed(text);
+    let text = for_terminal(&text);
+    match terminal_size_of(std::io::stdout()) {
+        Some((width, _)) => write_stdout(&folded(&text, program(), width.0.into())),
+        None => write_stdout(&text),
+    }
 }
 
 /// Prints a document for other programs, or GitHub annotations.

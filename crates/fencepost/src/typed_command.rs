@@ -60,6 +60,21 @@ fn rewrite<'a>(text: &'a str, program: &str) -> Cow<'a, str> {
     Cow::Owned(typed)
 }
 
+/// Breaks each line that a command makes longer than `width`, so that the command can still be pasted.
+pub(crate) fn folded(text: &str, program: &str, width: usize) -> String {
+    let fold = |line: &str| {
+        let columns = anstream::adapter::strip_str(line).to_string().trim_end().chars().count();
+        let (before, arguments) = line.split_once(&format!("{program} ")).filter(|_| columns > width)?;
+        if let Some(sentence) = before.strip_suffix(" `").filter(|sentence| !sentence.trim().is_empty()) {
+            return Some(format!("{sentence}\n  `{program} {arguments}"));
+        }
+        let (command, rest) = arguments.split_once(' ')?;
+        let is_command = !before.ends_with('`') && Cli::command().find_subcommand(command).is_some();
+        is_command.then(|| format!("{before}{program} {command} \\\n  {rest}"))
+    };
+    text.split_inclusive('\n').map(|line| fold(line).unwrap_or_else(|| line.to_owned())).collect()
+}
+
 /// Whether the arguments of a command end inside single quotes, where the user's own text stands.
 fn ends_in_quotes(arguments: &str) -> bool {
     let (mut is_quoted, mut before) = (false, ' ');
@@ -143,6 +158,14 @@ mod tests {
              shows them; fencepost itself, fencepost 0.1.0, target/release/fencepost run"
         );
         assert_eq!(rewrite(&typed, "cargo run --release --"), typed, "a second time changes nothing");
+    }
+
+    #[test]
+    fn a_long_command_continues_in_the_next_line() {
+        let text = "Next  ./f replay a/b/c/d@0\nIt ends. `./f run x` shows it.\n./f list\n";
+        let expected = "Next  ./f replay \\\n  a/b/c/d@0\nIt ends.\n  `./f run x` shows it.\n./f list\n";
+        assert_eq!(folded(text, "./f", 24), expected);
+        assert_eq!(folded(text, "./f", 30), text);
     }
 
     #[test]

@@ -95,6 +95,7 @@ fn preparation(path: &str) -> &'static [(&'static str, &'static str)] {
             "fault",
             "[{ at-point = { kind = 'send', message = 'write' }, pause = { who = 'clients', hold = '2s' } }]",
         )],
+        "expect.promised" => &[("variant.it", "{ lock = 'always' }"), ("expect.may-break", "['exclusive-belief']")],
         "search.measures" => &[("fault", CUT_AND_PAUSE)],
         "fault.skew.by" => &[("variant.it", BY_CLIENT_CLOCKS), ("fault.skew.who", "'c1'")],
         _ if is_about_files(path) => {
@@ -176,6 +177,7 @@ fn values(path: &str) -> [&'static str; 2] {
         (_, "always") => ["", "['lease-expires']"],
         (_, "sometimes") => ["", "['failover']"],
         (_, "broken") => ["", "{ it = ['fencing'] }"],
+        (_, "promised") => ["", "['exclusive-belief']"],
         (_, "may-break") => ["", "{ it = ['exclusive-effect', 'no-lost-update'] }"],
         (_, "who" | "client") => ["'c1'", "'c2'"],
         (_, "from") => ["'redis'", "'resource'"],

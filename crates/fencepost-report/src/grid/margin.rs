@@ -232,7 +232,7 @@ mod tests {
         margin = margin.without_safe_size();
         margin.beside =
             vec![OtherFault { fault: "pause".to_owned(), size: Some(Span::from_millis(5_500).0) }];
-        assert_eq!(plain(&margin).as_deref(), Some("cut of 410 ms"));
+        assert_eq!(plain(&margin).as_deref(), Some("partition of 410 ms"));
         assert_eq!(beside(&margin).as_deref(), Some(", with a pause of 5.5 s"));
     }
 }

@@ -2,6 +2,7 @@
 
 use super::fault_text;
 use super::focus::Focus;
+use super::late_requests::LateRequest;
 use super::recorded_run::RecordedRun;
 use crate::formatting::{distinct, in_words, list};
 use fencepost_check::{BeliefPeriod, PromisePeriod, Timeline};
@@ -24,30 +25,42 @@ struct Conflict<'a> {
 
 /// Empty unless two holders take part in the main violation.
 pub(super) fn sentences(run: &RecordedRun<'_>) -> Vec<String> {
-    let timeline = Focus::of(run, 0).timeline;
-    let Some(conflict) = Conflict::of(run, &timeline) else { return Vec::new() };
-    let faults = faults(run).map_or("No fault was needed.".to_owned(), |faults| format!("Then {faults}."));
-    [conflict.first_holder(), faults]
+    let focus = Focus::of(run, 0);
+    let Some(conflict) = Conflict::of(run, &focus.timeline) else { return Vec::new() };
+    let late = focus.late.iter().filter(|request| request.index <= conflict.second.from);
+    [conflict.first_holder(), conflict.faults()]
         .into_iter()
+        .chain(late.map(|request| late_arrival(run, request)))
         .chain(conflict.losses())
         .chain(conflict.stop())
         .chain([conflict.second_holder()])
         .collect()
 }
 
-/// Says what the faults did that the main violation needs; `None` if it needs none.
-pub(super) fn faults(run: &RecordedRun<'_>) -> Option<String> {
-    let (_, violation) = run.main_violation()?;
+fn late_arrival(run: &RecordedRun<'_>, request: &LateRequest) -> String {
+    let (owner, server) = (run.roster.owner_label(request.owner), run.roster.process(request.server));
+    let delay = in_words(run.history[request.index].at.since(request.sent));
+    format!("A request of {owner}'s {} took {delay} to reach {server}.", request.label)
+}
+
+/// The faults that the main violation needs, in words, each with its position in the history.
+fn needed_faults(run: &RecordedRun<'_>) -> Vec<(usize, String)> {
+    let Some((_, violation)) = run.main_violation() else { return Vec::new() };
     let before = run.history.iter().take_while(|event| event.at <= violation.at);
-    let all = Vec::from_iter(before.filter_map(|event| {
+    Vec::from_iter(before.enumerate().filter_map(|(index, event)| {
         let EventKind::World(WorldEvent::Fired { fault, struck, .. }) = &event.kind else { return None };
         let is_needed = run.fault_roles.get(fault.index()).is_none_or(|role| *role == FaultRole::Cause);
         let fault = &run.faults[fault.index()].what;
         let who = || list(struck.processes.iter().map(|process| run.roster.process(*process)));
-        is_needed.then(|| {
-            common_fault(fault, who).unwrap_or_else(|| fault_text::sentence(fault, struck, run.roster))
-        })
-    }));
+        let words =
+            || common_fault(fault, who).unwrap_or_else(|| fault_text::sentence(fault, struck, run.roster));
+        is_needed.then(|| (index, words()))
+    }))
+}
+
+/// Says what the faults did that the main violation needs; `None` if it needs none.
+pub(super) fn faults(run: &RecordedRun<'_>) -> Option<String> {
+    let all = Vec::from_iter(needed_faults(run).into_iter().map(|(_, words)| words));
     let left_out = all.len().saturating_sub(MAX_FAULTS);
     let latest = list(&all[left_out..]);
     match left_out {
@@ -121,6 +134,22 @@ impl<'a> Conflict<'a> {
         format!("{} held the lock{}{token}.", self.name(self.first), self.place(self.first))
     }
 
+    fn faults(&self) -> String {
+        let Some(faults) = faults(&self.run) else { return "No fault was needed.".to_owned() };
+        let positions = Vec::from_iter(needed_faults(&self.run).into_iter().map(|(index, _)| index));
+        let granted = self.grants(self.first).map(|grant| grant.from).min().unwrap_or(self.first.from);
+        let is_before_grant = |index: &usize| self.run.history[*index].at < self.run.history[granted].at;
+        if positions.iter().all(is_before_grant) {
+            format!("Before it got the lock, {faults}.")
+        } else if positions.iter().any(is_before_grant) {
+            format!("Before and after it got the lock, {faults}.")
+        } else if positions.iter().all(|index| *index < self.first.from) {
+            format!("While the grant was still on its way to {}, {faults}.", self.name(self.first))
+        } else {
+            format!("Then {faults}.")
+        }
+    }
+
     /// One sentence for each way in which servers stopped keeping the first client's lock.
     fn losses(&self) -> Vec<String> {
         let holder = self.name(self.first);
@@ -135,8 +164,13 @@ impl<'a> Conflict<'a> {
             Vec::from_iter(self.grants(self.first).filter_map(|grant| Some((end(grant)?, grant.node))));
         let sentence = |reason: Option<EndReason>| {
             let nodes = self.nodes(ends.iter().filter(|(other, _)| *other == reason).map(|(_, node)| *node));
-            let Some(reason) = reason else { return Some(format!("The lease of {holder} ran out.")) };
+            let Some(reason) = reason else {
+                return Some(format!("The lease of {holder} ran out before it was done."));
+            };
             Some(match reason {
+                EndReason::LostInRestart if matches!(self.evidence, Evidence::Token { .. }) => {
+                    format!("The restart made {nodes} forget the lock and the counter for its tokens.")
+                }
                 EndReason::LostInRestart => format!("The restart made {nodes} forget the lock."),
                 EndReason::Expired => format!("The lease expired too early on {nodes}."),
                 EndReason::LostInFailover | EndReason::RolledBack => {

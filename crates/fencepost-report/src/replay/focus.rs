@@ -39,7 +39,7 @@ pub(super) struct Focus {
     pub timeline: Timeline,
     /// The events that the worst violation rests on.
     pub proof: Proof,
-    late: Vec<LateRequest>,
+    pub late: Vec<LateRequest>,
     /// The numbers of the events of faults that make no difference.
     idle: BTreeSet<u64>,
     /// Whether no owner has a part in the worst violation.

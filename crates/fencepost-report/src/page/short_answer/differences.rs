@@ -66,7 +66,7 @@ impl LockTable<'_> {
             Vec::from_iter(self.locks.iter().all(is_harmed).then(|| "a long pause".to_owned()));
         survived.extend(
             self.late_write()
-                .map(|causes| format!("a write that is delayed until the next holder works ({causes})")),
+                .map(|causes| format!("a write that is delayed until the next holder works ({causes}, although mutual exclusion holds)")),
         );
         if job.kind.has_data() && !survived.is_empty() {
             all.push(format!("No lock here survives {}. Only a check in the database stops those: a fencing token or a version.", either(survived)));
@@ -144,7 +144,7 @@ impl LockTable<'_> {
 fn of_tokens(lock: &RowAnswer) -> Option<Weakness<'_>> {
     let Tokens::Fail(found) = &lock.facts.as_ref()?.tokens else { return None };
     let cause = match Harm::of_case(&found.case) {
-        Some(Harm::Fencing) => "its fencing tokens go back to a smaller number",
+        Some(Harm::Fencing) => "its fencing tokens stop growing",
         _ => "the data is damaged in spite of fencing",
     };
     Some((&lock.name, cause.to_owned(), in_folder(&found.case)))

@@ -159,7 +159,7 @@ impl Comparison<'_> {
         html! {
             @for first in (0..self.table.locks.len()).step_by(LOCKS_PER_TABLE) { (self.table_from(grid, first)) }
             p.note {
-                "Click a red cell to see the run that failed. " (sentence(&self.table.key().unwrap_or_default())) " "
+                "Click a red cell to see why. " (sentence(&self.table.key().unwrap_or_default())) " "
                 (sentence(&assumptions.join(" "))) " The cost is measured while no other client wants the lock."
             }
             @for shared in &self.shared { p { (sentence(shared)) } }

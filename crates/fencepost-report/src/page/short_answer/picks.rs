@@ -49,9 +49,10 @@ impl Verdict {
 }
 
 fn for_correctness(table: &GridTable, job: &JobAnswer, pick: &Pick, picked: &[&RowAnswer]) -> String {
-    let has_fix = picked.iter().any(|row| !row.fixes.is_empty());
-    let protected =
-        if has_fix { "protected it in every run with that fix" } else { "protected it in every run" };
+    let fixes =
+        either(distinct(picked.iter().filter(|row| !row.fixes.is_empty()).map(|row| nouns(&row.fixes))));
+    let with = if fixes.is_empty() { String::new() } else { format!(" with {fixes}") };
+    let protected = &format!("protected it in every run{with}");
     let mut sentences =
         vec![format!("Correctness means that the data is never damaged: {}.", reasons(job, pick, protected))];
     sentences.extend(situation(job, picked));
@@ -67,6 +68,9 @@ fn products(table: &GridTable, job: &JobAnswer, pick: &Pick) -> Vec<String> {
         let (name, lock) = (job.rows[*index].lock_name(), &table.locks[*index].head.lock);
         match &**lock {
             "raft" => Some(format!("Products that work like {name} are etcd and Consul.")),
+            "paxos" | "quorum" => Some(format!(
+                "In {name}, a majority agrees on each lease by Paxos. No product implements it, so you would have to build it."
+            )),
             _ if is_for_production(lock) => None,
             _ => Some(format!("No product implements {name}, so you would have to build it.")),
         }
@@ -91,9 +95,8 @@ fn situation(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
 /// For example `quorum or raft with fencing tokens`. The locks of a large tie are only counted; the reason names them.
 fn with_fixes(rows: &[&RowAnswer]) -> String {
     let all_fixes = distinct(rows.iter().map(|row| &row.fixes));
-    let nouns = |fixes: &Vec<Fix>| list(fixes.iter().map(|fix| noun(*fix)));
     if rows.len() > MOST_IN_HEADLINE {
-        let fixes = Vec::from_iter(all_fixes.into_iter().filter(|it| !it.is_empty()).map(nouns));
+        let fixes = Vec::from_iter(all_fixes.into_iter().filter(|it| !it.is_empty()).map(|it| nouns(it)));
         let with = if fixes.is_empty() { String::new() } else { format!(" with {}", either(fixes)) };
         return format!("one of {} locks{with}", rows.len());
     }
@@ -102,6 +105,10 @@ fn with_fixes(rows: &[&RowAnswer]) -> String {
         if fixes.is_empty() { locks } else { format!("{locks} with {}", nouns(fixes)) }
     };
     either(all_fixes.into_iter().map(group))
+}
+
+fn nouns(fixes: &[Fix]) -> String {
+    list(fixes.iter().map(|fix| noun(*fix)))
 }
 
 fn noun(fix: Fix) -> &'static str {

@@ -1,8 +1,8 @@
 //! Draws a run as text: one column for each participant, and one row for each event.
 //!
 //! ```text
-//!            redis              c2.1            c4.1           resource
-//!    7.412s  grants #1 to c2.1
+//!            redis              c2              c4             resource
+//!    7.412s  grants #1 to c2
 //!    7.415s                     ┐ holds #1
 //!    7.415s                     ┊ paused 3.000s
 //! ```
@@ -126,21 +126,21 @@ mod tests {
     #[test]
     fn the_classic_in_lanes() {
         let expected = "
-           store                       c1.1             c2.1          resource
-   7.412s  grants #1 to c1.1, token 1
-   7.413s                              ┐ holds #1
-   7.415s                              ┊ paused 3.000s
-   9.412s  lease of #1 ends            ┊
-   9.412s  #1 expired                  ┊
-   9.430s  grants #2 to c2.1, token 2  ┊
-   9.431s                              ┊                ┐ holds #2   ✗ belief
-   9.441s                              ┊                ├─ write #2 ▶ version 1
-   9.900s                              ┊                ┘ releases
-  10.415s                              │ wakes
-  10.416s                              ├─ write #1 ─────────────────▶ version 2
+           store                     c1               c2            resource
+   7.412s  grants #1 to c1, token 1
+   7.413s                            ┐ holds #1
+   7.415s                            ┊ paused 3.000s
+   9.412s  lease of #1 ends          ┊
+   9.412s  #1 expired                ┊
+   9.430s  grants #2 to c2, token 2  ┊
+   9.431s                            ┊                ┐ holds #2   ✗ belief
+   9.441s                            ┊                ├─ write #2 ▶ version 1
+   9.900s                            ┊                ┘ releases
+  10.415s                            │ wakes
+  10.416s                            ├─ write #1 ─────────────────▶ version 2
            ✗ effect
-  10.502s                              ┘ releases
-not shown: c3.1
+  10.502s                            ┘ releases
+not shown: c3
 ";
         assert_eq!(format!("\n{}", drawn(80)), expected);
     }
@@ -158,7 +158,7 @@ not shown: c3.1
     fn without_a_violation_the_first_tenures_are_shown() {
         let run = testing::TestRun { judgement: Judgement::default(), ..Default::default() };
         let drawn = plain(&lanes(&run.recorded(), &ReplayOptions::default()));
-        assert!(drawn.contains("grants #1 to c1.1"), "{drawn}");
+        assert!(drawn.contains("grants #1 to c1"), "{drawn}");
         assert!(!drawn.contains('✗'), "{drawn}");
     }
 }

@@ -43,10 +43,10 @@ fn a_violation_follows_its_event_and_shows_both_holders() {
     let run = TestRun::default();
     let steps = RunSteps::of(&run.recorded(), StepLimits::NONE).steps;
     let first = steps.iter().position(|step| step.kind == StepKind::Violation).unwrap();
-    assert_eq!(steps[first - 1].text, "c2.1 holds orders as #2, token 2");
+    assert_eq!(steps[first - 1].text, "c2 holds orders as #2, token 2");
     assert_eq!(
         states(&run, StepLimits::NONE)[first],
-        "c1 paused; store has granted #2 to c2.1; c1 holds #1 of orders, token 1; c2 holds #2 of orders, token 2"
+        "c1 paused; store has granted #2 to c2; c1 holds #1 of orders, token 1; c2 holds #2 of orders, token 2"
     );
     let worst = steps.iter().find(|step| step.kind == StepKind::Violation && step.is_proof).unwrap();
     assert!(worst.text.starts_with("exclusive-effect: "), "{worst:?}");

@@ -69,7 +69,7 @@ fn a_phone_shows_the_same_in_one_column() {
     assert_legible(&phone);
     assert!(phone.width <= 340, "{}", phone.width);
     let texts: Vec<&str> = phone.labels.iter().map(|label| label.text.as_str()).collect();
-    for text in ["c1.1 paused 3.000s", "✗ two thought they", "✗ damage done"] {
+    for text in ["c1 paused 3.000s", "✗ mutual exclusion", "✗ a stale write"] {
         assert!(texts.contains(&text), "{text}: {texts:?}");
     }
     assert_legible(&of(PictureForm::Page));
@@ -82,7 +82,7 @@ fn the_first_screen_has_the_pause_and_the_damage() {
     let options = PictureOptions { rows: 6, form: PictureForm::Phone, ..PictureOptions::default() };
     let picture = draw(run.recorded(), ("a case", "a lock"), &options);
     assert!(
-        has_text(&picture, "c1.1 paused") && has_text(&picture, "✗ damage done") && picture.left_out > 0,
+        has_text(&picture, "c1 paused") && has_text(&picture, "✗ a stale write") && picture.left_out > 0,
         "{:?}",
         picture.labels
     );
@@ -139,7 +139,7 @@ fn a_delayed_write_gets_an_arrow_from_where_it_was_sent() {
         EventKind::Resource(ResourceEvent::Decided { tag, sent, .. }) if tag.owner.0 == 0 => Some(sent),
         _ => None,
     });
-    let late = late.expect("c1.1 writes");
+    let late = late.expect("c1 writes");
     *late = *late - Span::from_secs(2);
     let picture = picture_of(&run, "late");
     assert!(has_text(&picture, "sends write #1"));

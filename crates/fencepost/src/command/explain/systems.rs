@@ -40,7 +40,7 @@ fn page(vocabulary: &Vocabulary, lock: &Descriptor) -> Page {
         .row("example", format!("lock = \"{}\"", lock.name))
         .row("offers", offers((lock.features)(&defaults)))
         .row("roles", roles.join("; "))
-        .section("Promises, with default settings", promises(&claims(vocabulary, lock)))
+        .section("Guarantees, with default settings", promises(&claims(vocabulary, lock)))
         .section("Settings", lock.settings.iter().map(|spec| (spec.name, with_default(spec))))
         .section("Bugs that `defects` switches on", defects)
 }
