@@ -43,7 +43,7 @@ fn mixed_faults_have_the_work_and_the_latency_of_the_job() {
 fn with_several_locks_the_table_comes_first_and_trials_wait_until_they_are_asked_for() {
     let (project, command) = (TempProject::new(), "compare coordinator optimistic --lease 2s");
     let short = project.run(command).expect(0, &[]);
-    assert!(short.find("Settings:").unwrap() < short.find("\nTake ").unwrap(), "{short}");
+    assert!(short.find("\nDesign").unwrap() < short.find("\nRecommendation").unwrap(), "{short}");
     assert!(!short.contains("ttl 2s → 4s"), "{short}");
     project.run(&format!("{command} -v")).expect(0, &["ttl 2s → 4s"]);
     let whole = event(&project.run(&format!("{command} --format json")), "answer");

@@ -119,7 +119,7 @@ fn a_wait_for_madsim_gets_a_hint_and_no_blame() {
 #[ignore = "needs the gate"]
 fn a_duplicated_write_does_not_count_against_a_fenced_lock() {
     let text = project().run("verify lease-fenced --effort 0.05").expect(0, &["a write that"]);
-    assert!(!text.contains("UNSAFE"), "{text}");
+    assert!(!text.contains("does not protect your data"), "{text}");
 }
 
 #[test]

@@ -74,9 +74,9 @@ fn a_comparison_shows_the_pairs_and_their_cure() {
         Vec::from_iter(line.split("  ").map(str::trim).filter(|cell| !cell.is_empty()))
     };
     assert_eq!(cells("a partition"), ["safe alone", "safe alone"]);
-    assert_eq!(cells("with a pause"), ["any pause", "any pause"]);
-    assert_eq!(cells("with a clock's jump"), ["any jump", "safe"]);
-    assert!(cells("with a clock's drift").iter().all(|cell| cell.starts_with("drift > 0.")), "{output}");
+    assert_eq!(cells("+ GC pause"), ["any pause", "any pause"]);
+    assert_eq!(cells("+ clock jump"), ["any jump", "safe"]);
+    assert!(cells("+ clock drift").iter().all(|cell| cell.starts_with("drift > 0.")), "{output}");
 }
 
 #[test]

@@ -14,7 +14,10 @@ fn a_sound_lock_that_loses_updates_says_so_and_each_limit_can_be_replayed() {
     let project = TempProject::new();
     let output = project
         .run("verify redis --lease 1s --work 400ms --latency 3ms --effort 0.03 --out new --junit junit.xml");
-    output.expect(0, &["lease 1 s, work up to 400 ms, latency up to 3 ms", "\nPASSED ", "\nUNSAFE "]);
+    output.expect(
+        0,
+        &["lease 1 s, work up to 400 ms, latency up to 3 ms", "\nPASSED ", "By design, it does not protect"],
+    );
     assert!(project.read("new/index.html").contains("<h1>Your data is not safe with redis"));
     assert!(project.read("junit.xml").contains("<skipped message=\"no bug was found, but it broke after"));
     let mut answer = stored_answer(&project, "new");
@@ -43,7 +46,9 @@ fn a_sound_lock_that_loses_updates_says_so_and_each_limit_can_be_replayed() {
     answer["coverage"].as_object_mut().unwrap().remove("inside").unwrap();
     let old = serde_json::json!({ "format": 1, "version": "0.1.0", "effort": "1", "answers": [answer] });
     project.write("old/verify.json", old.to_string());
-    project.run("merge old --out merged").expect(0, &["\nPASSED ", "\nUNSAFE ", "a server's restart"]);
+    project
+        .run("merge old --out merged")
+        .expect(0, &["\nPASSED ", "By design, it does not protect", "a server's restart"]);
 }
 
 #[test]
@@ -52,11 +57,13 @@ fn data_is_safe_only_if_the_lock_promises_that_under_any_fault() {
     let project = TempProject::new();
     project
         .run("verify coordinator-fenced --lease 1s --effort 0.03")
-        .expect(0, &["\nSAFE ", "the gate stops the"]);
+        .expect(0, &["No second holder damaged your data", "the gate stops the"]);
     project
         .run("verify redis-fenced --lease 1s --effort 0.02")
-        .expect(0, &["\nUNSAFE ", "a server's restart"]);
-    project.run("verify coordinator-fenced --effort 0.001").expect(2, &["\nUNKNOWN ", "`--effort`"]);
+        .expect(0, &["By design, it does not protect", "a server's restart"]);
+    project
+        .run("verify coordinator-fenced --effort 0.001")
+        .expect(2, &["It is not known whether your data is safe", "`--effort`"]);
 }
 
 #[test]

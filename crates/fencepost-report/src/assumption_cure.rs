@@ -15,7 +15,7 @@ pub(crate) const fn fault_and_cure(assumption: Assumption) -> (&'static str, &'s
         MonotonicCountsSuspension => ("a suspended machine", FENCE),
         OwnerObeysDeadline => ("work past the deadline", "a fenced lock, or stop in time"),
         RenewalsGetThrough => ("renewals that fail", FENCE),
-        WorkWithinLease => ("work or a pause past the lease", "a fenced lock, renewal, or a longer lease"),
+        WorkWithinLease => ("work or a pause past the lease", "a fenced lock, or renewal, or a longer lease"),
         DurableNodes => ("a server's restart", "sync each write to disk"),
         SynchronousReplication => ("a failover", "a lock on consensus"),
         NoEviction => ("an evicted key", "turn eviction off"),

@@ -95,7 +95,9 @@ fn preparation(path: &str) -> &'static [(&'static str, &'static str)] {
             "fault",
             "[{ at-point = { kind = 'send', message = 'write' }, pause = { who = 'clients', hold = '2s' } }]",
         )],
-        "expect.promised" => &[("variant.it", "{ lock = 'always' }"), ("expect.may-break", "['exclusive-belief']")],
+        "expect.promised" => {
+            &[("variant.it", "{ lock = 'always' }"), ("expect.may-break", "['exclusive-belief']")]
+        }
         "search.measures" => &[("fault", CUT_AND_PAUSE)],
         "fault.skew.by" => &[("variant.it", BY_CLIENT_CLOCKS), ("fault.skew.who", "'c1'")],
         _ if is_about_files(path) => {

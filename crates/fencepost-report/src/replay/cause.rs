@@ -7,7 +7,7 @@ use super::recorded_run::RecordedRun;
 use crate::formatting::{distinct, in_words, list};
 use fencepost_check::{BeliefPeriod, PromisePeriod, Timeline};
 use fencepost_model::{
-    BeliefEnd, EndReason, Event, EventKind, Evidence, Fault, NodeId, Span, TenureId, WorldEvent,
+    BeliefEnd, EndReason, Event, EventKind, Evidence, Fault, NodeId, Site, Span, TenureId, WorldEvent,
 };
 use fencepost_sweep::FaultRole;
 
@@ -198,10 +198,12 @@ impl<'a> Conflict<'a> {
             BeliefEnd::Lost | BeliefEnd::DeadlinePassed => "noticed that it had lost the lock",
             BeliefEnd::TaskEnded | BeliefEnd::Died => "stopped",
         };
-        let has_late_write = self.run.history[self.first.until?..]
-            .iter()
-            .filter_map(Event::accepted)
-            .any(|(_, tenure, _, access)| tenure == self.first.tenure && access.is_write());
+        let is_about_data = self.evidence.site() == Site::Resource;
+        let has_late_write = is_about_data
+            && self.run.history[self.first.until?..]
+                .iter()
+                .filter_map(Event::accepted)
+                .any(|(_, tenure, _, access)| tenure == self.first.tenure && access.is_write());
         let write = if has_late_write { " before its write had taken effect" } else { "" };
         Some(format!("{} {how}{write}.", self.name(self.first)))
     }
@@ -222,6 +224,9 @@ impl<'a> Conflict<'a> {
                 format!(
                     "{got}, with token {token}. That is not larger than {before_token}, so the database cannot tell which holder is newer."
                 )
+            }
+            Evidence::LostUpdate { site: Site::Provider, .. } => {
+                format!("{got}, and both called the outside service for the same job.")
             }
             Evidence::Overlap { .. } if self.is_overlap() => {
                 format!("{got}, while {first} still thought that it held it.")

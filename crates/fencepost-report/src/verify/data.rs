@@ -45,7 +45,8 @@ impl LockAnswer {
         if let Some(harm) = limits().map(LimitReport::harm).filter(|it| self.puts_data_at_risk(*it)).min() {
             let worst = || limits().filter(|it| it.harm() == harm);
             let faults = some_of(distinct(worst().map(|it| &it.fault)));
-            let cures = distinct(worst().map(|it| &*it.cure)).join("; ");
+            // The table of limits has the alternatives to each cure.
+            let cures = list(distinct(worst().filter_map(|it| it.cure.split(", or ").next())));
             let text =
                 format!("by design, it does not protect your data against {faults}. The cure: {cures}");
             return (Safety::NotSafe(harm), text);

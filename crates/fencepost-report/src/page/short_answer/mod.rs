@@ -371,7 +371,7 @@ fn keys(grid: &ShortGrid<'_>, job: Option<&JobAnswer>) -> Vec<String> {
         keys.push(late_write::key(job));
     }
     let is_job = grid.locks.iter().any(|lock| lock.head.job.is_some());
-    let left_out = if is_job { " This column leaves out faults of the servers." } else { "" };
+    let left_out = if is_job { " It leaves out faults of the servers." } else { "" };
     keys.push(format!("Outage: {OUTAGE_MEANING}.{left_out}"));
     if grid.columns.iter().flat_map(|(_, cells)| cells).any(|cell| cell.text == AT_RISK) {
         keys.push(
