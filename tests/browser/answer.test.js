@@ -40,10 +40,11 @@ testPage('the keys work after a link, and the address keeps the step', PAGE, {},
 
 testPage('a stepper is built when its story is opened', PAGE, {}, async (page) => {
   const built = () => page.locator('.stepper .now').count();
-  assert.equal(await built(), 0);
+  assert.ok((await page.locator('.stepper').count()) > 4);
+  assert.equal(await built(), 1, 'the page opens with one story');
   await row(page, 'a crash').locator('td a').first().click();
   await page.waitForFunction(() => document.activeElement.matches('.stepper'));
-  assert.equal(await built(), 1);
+  assert.equal(await built(), 2);
 });
 
 testPage('each link within the page has one target', PAGE, {}, async (page) => {

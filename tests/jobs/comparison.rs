@@ -79,7 +79,7 @@ fn neither_the_order_of_the_names_nor_the_seeds_change_the_choice_or_the_costs()
         assert_eq!(one[field], other[field]);
     }
     assert_eq!(one["for-double-work"], serde_json::json!(["redis"]));
-    assert!(one["reason"].as_str().unwrap().contains("redis and redlock tie"), "{}", one["reason"]);
+    assert!(one["reason"].as_str().unwrap().contains("redis and redlock are equal"), "{}", one["reason"]);
     let cost = |answer: &Value| {
         answer["rows"].as_array().unwrap().iter().find(|row| row["name"] == "redis").unwrap()["facts"]["cost"]
             .clone()

@@ -26,7 +26,7 @@ fn archive(name: &str) -> PathBuf {
 /// The answer as the terminal shows it, without colours.
 fn worded(loaded: &LoadedRun) -> String {
     let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
-    anstream::adapter::strip_str(&short_answer(loaded, &sheets, 100)).to_string()
+    anstream::adapter::strip_str(&short_answer(loaded, &sheets, 80)).to_string()
 }
 
 /// The same with `-v`.
@@ -141,9 +141,7 @@ fn a_headline_counts_the_locks_of_a_large_tie() {
 #[test]
 fn every_table_and_sentence_fits_80_columns() {
     for (name, _) in COMMANDS {
-        let loaded = loaded(name);
-        let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
-        let text = anstream::adapter::strip_str(&short_answer(&loaded, &sheets, 80)).to_string();
+        let text = stored(name);
         let before_code = text.split("The code to write").next().unwrap();
         assert!(before_code.lines().all(|line| line.chars().count() <= 80), "{text}");
         assert!(before_code.matches("a partition  ").count() <= 1, "the table is split:\n{text}");

@@ -204,8 +204,10 @@ fn the_project_of_the_template_has_madsim_and_only_the_simulator() {
 fn the_code_in_the_manual_is_that_of_the_template() {
     let project = TempProject::new();
     succeed(project.command("new lock mine --checkout").arg(ROOT));
+    succeed(project.command("new lock other --template redis-crate --checkout").arg(ROOT));
     let words = |code: &str| code.split_whitespace().collect::<Vec<_>>().join(" ");
-    let template = words(&(project.read("mine/src/lib.rs") + &project.read("mine/tests/safe.rs")));
+    let files = ["mine/src/lib.rs", "mine/tests/safe.rs", "other/src/lib.rs"];
+    let template = words(&files.map(|file| project.read(file)).concat());
     let page = include_str!("../../docs/own-lock.md");
     let (clients, _) = page.split_once("\n## Your own servers\n").expect("the page has this section");
     let blocks: Vec<&str> = clients.split("```rust").skip(1).collect();

@@ -23,13 +23,14 @@ impl CommandOutput {
         CommandOutput { code: output.status.code().expect("no signal ended the process"), stdout, stderr }
     }
 
-    /// Checks the exit code, and that the output contains all these `parts`. Returns the output.
+    /// Checks the exit code, and that the output contains all these `parts`, wherever its lines wrap. Returns the output.
     #[track_caller]
     pub fn expect(&self, code: i32, parts: &[&str]) -> String {
         let text = format!("{}{}", self.stdout, self.stderr);
         assert_eq!(self.code, code, "{text}");
+        let in_one_line = Vec::from_iter(text.split_whitespace()).join(" ");
         for part in parts {
-            assert!(text.contains(part), "`{part}` is not in:\n{text}");
+            assert!(text.contains(part) || in_one_line.contains(part), "`{part}` is not in:\n{text}");
         }
         text
     }
