@@ -14,7 +14,7 @@ testPage('each red cell opens a run of its own lock, at its own harm', PAGE, {},
     for (const [column, link] of links.entries()) {
       await link.click();
       const story = page.locator(await link.getAttribute('href'));
-      assert.match(await story.locator('h3').innerText(), column === 0 ? /^redis/ : /^redlock/);
+      assert.match(await story.locator('xpath=h3 | ../summary').innerText(), column === 0 ? /^redis/ : /^redlock/);
       assert.match(await now(story), harm);
       assert.match(await story.innerText(), /c\d held the lock[^]*c\d then got the lock/);
     }

@@ -153,7 +153,7 @@ fn an_outside_call_gets_a_key_and_the_price_of_claiming_first() {
     assert_says(
         &stored("call"),
         &[
-            "redis any crash",
+            "redis + idempotency key + claim first crash any crash safe safe",
             "Keep redis. If the service takes an idempotency key, claim the job",
             "Otherwise, claim the job with a version check before you call",
             "idempotency_key=",

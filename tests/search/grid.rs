@@ -257,7 +257,7 @@ fn a_broken_promise_fails_a_question_too() {
         crate::support::CommandOutput::of(command.env("MINE", mine))
     };
     run("same").expect(0, &["mine"]);
-    run("worse").expect(1, &["within its assumptions"]);
+    run("worse").expect(1, &["within the lock's assumptions"]);
     assert!(project.read("junit.xml").contains("<failure"));
 }
 

@@ -5,6 +5,7 @@ use crate::grid::words::some_of;
 use crate::page::format::{counted, list, sentence, thousands, yes_or_no};
 use crate::page::short_answer::ShortAnswer;
 use crate::page::{ReportContext, questions};
+use fencepost_model::lock_name;
 use fencepost_sweep::Exit;
 use maud::{Html, html};
 
@@ -44,6 +45,7 @@ pub fn header(report: &ReportContext<'_>) -> Html {
                 None => h1 { (answer.headline) @if let Some(word) = answer.word { " " (yes_or_no(word)) } },
             }
             @if let Some(short) = &short { (short.opening()) }
+            @if let Some(locks) = locks_of_designs(report) { p.simulated { (sentence(&locks)) } }
             (warnings(report))
             @if let Some(short) = &short { (short.html(report.commands())) }
             @if report.has_real_systems() { p { (sentence(REAL_AND_MODELS)) } }
@@ -63,6 +65,14 @@ pub fn header(report: &ReportContext<'_>) -> Html {
             (stories::opening(report))
         }
     }
+}
+
+/// Says which lock each design of a suite uses; `None` if their names say that.
+fn locks_of_designs(report: &ReportContext<'_>) -> Option<String> {
+    let designs = &report.loaded.shared_table().filter(|_| report.loaded.answer.is_none())?.locks;
+    let unclear = designs.iter().filter(|it| !lock_name::stored(&it.name).contains(&*it.head.lock));
+    let uses = Vec::from_iter(unclear.map(|it| format!("`{}` uses {}", it.name, it.head.lock)));
+    (!uses.is_empty()).then(|| format!("The design {}.", list(uses)))
 }
 
 /// `None` unless the run has shared designs, a fault, and a search.

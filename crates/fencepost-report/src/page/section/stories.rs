@@ -15,8 +15,7 @@ const MAX_PICTURE_BYTES: usize = 480_000;
 /// The part of that limit which each cell of the grid takes away, so that a large page has fewer of them.
 const BYTES_PER_CELL: usize = 700;
 
-const NO_ROOM: &str =
-    "The page has no room for this stepper. `--html story.html` after the command below writes it.";
+const NO_ROOM: &str = "The page has no room for all steppers. `--html story.html` after the command of a story writes its stepper.";
 
 type Place<'a> = (&'a GridLock, &'a Column, &'a Cell);
 
@@ -49,11 +48,9 @@ fn further_story(cell: &Cell, case: &str) -> Option<Story> {
 /// Renders the worst failure with its stepper, and its picture for browsers without JavaScript; nothing if no lock failed.
 pub fn opening(report: &ReportContext<'_>) -> Html {
     let Some((lock, column, cell, _)) = first_failure(&report.tables) else { return html! {} };
-    let shown = worst_story(
-        report,
-        (lock, column, cell),
-        |whole| html! { (Html::from_already_escaped(whole.to_owned())) },
-    );
+    let place = (lock, column, cell);
+    let heading = html! { h3 { (title(place, worst_harm(report, cell))) } };
+    let shown = worst_story(report, place, heading, |whole| Html::from_already_escaped(whole.to_owned()));
     html! { h2 #failure { a.address href="#failure" { "One failure, step by step" } } (shown) }
 }
 
@@ -71,32 +68,32 @@ pub fn render(report: &ReportContext<'_>) -> Option<Html> {
     let of_answer = Vec::from_iter(of_answer);
     let wanted = distinct(of_answer.iter().copied().chain(failed.iter().map(|(.., cell)| (cell.row, None))));
     let mut room = MAX_PICTURE_BYTES.saturating_sub(report.loaded.rows.len() * BYTES_PER_CELL);
-    let mut stories = Vec::new();
+    let (mut stories, mut lacks_room) = (Vec::new(), false);
     for (row, story) in wanted.into_iter().filter(|it| *it != (first.row, None)) {
         let Some(&place) = failed.iter().find(|(.., cell)| cell.row == row) else { continue };
         let keeps_sentences = of_answer.is_empty() || of_answer.contains(&(row, story));
-        let fit = |whole: &str| fitted(whole, &mut room, keeps_sentences);
-        let (lock, column, _) = place;
+        let fit = |whole: &str| fitted(whole, &mut room, &mut lacks_room, keeps_sentences);
         let article = match story {
-            None => worst_story(report, place, fit),
+            None => worst_story(report, place, html! {}, fit),
             Some(story) => other_story(report, place, story, fit),
         };
         let harm = story.map_or(worst_harm(report, place.2), |story| further_harm(story));
-        stories.push(
-            html! { details { summary { (lock.name) " · " (column.scenario.title) ": " (harm) } (article) } },
-        );
+        stories.push(html! { details { summary { (title(place, harm)) } (article) } });
     }
-    (!stories.is_empty()).then(|| html! { @for story in stories { (story) } })
+    (!stories.is_empty()).then(
+        || html! { @if lacks_room { p.note { (sentence(NO_ROOM)) } } @for story in stories { (story) } },
+    )
 }
 
 /// Shortens a stored story: without its picture for browsers without JavaScript, and without its stepper if it exceeds `room`.
-fn fitted(whole: &str, room: &mut usize, keeps_sentences: bool) -> Html {
+fn fitted(whole: &str, room: &mut usize, lacks_room: &mut bool, keeps_sentences: bool) -> Html {
     let story = whole.split_once("<noscript>").map_or(whole, |(story, _)| story);
     let Some(rest) = room.checked_sub(story.len()) else {
         let cause = story.split_once(FIGURE).map_or("", |(cause, _)| cause);
         let events = story.split_once("</figure>").map_or("", |(_, sentences)| sentences);
         let shown = if cause.is_empty() && keeps_sentences { events } else { cause };
-        return html! { (Html::from_already_escaped(shown.to_owned())) p.note { (sentence(NO_ROOM)) } };
+        *lacks_room = true;
+        return Html::from_already_escaped(shown.to_owned());
     };
     *room = rest;
     html! { (Html::from_already_escaped(story.to_owned())) }
@@ -110,18 +107,23 @@ fn further_harm(story: Story) -> &'static str {
     if let Story::Harm(harm) = story { harm.meaning() } else { "mutual exclusion violated" }
 }
 
-fn title(id: &str, (lock, column, _): Place<'_>, harm: &str) -> Html {
-    html! { h3 { a.address href={ "#" (id) } { (lock.name) " · " (column.scenario.title) ": " span.bad { (harm) } } } }
+fn title((lock, column, _): Place<'_>, harm: &str) -> Html {
+    html! { (lock.name) " · " (column.scenario.title) ": " (harm) }
 }
 
 /// Tells a cell's worst failure and lists the others. `show` selects the part of the stored story to show.
-fn worst_story(report: &ReportContext<'_>, place: Place<'_>, show: impl FnOnce(&str) -> Html) -> Html {
+fn worst_story(
+    report: &ReportContext<'_>,
+    place: Place<'_>,
+    heading: Html,
+    show: impl FnOnce(&str) -> Html,
+) -> Html {
     let (lock, column, cell) = place;
     let worst = &cell.failures[0];
     let stored = report.loaded.story(&column.scenario.id, &lock.head.variant, worst.seed);
     html! {
         article.finding id=(anchor(cell)) {
-            (title(&anchor(cell), place, worst_harm(report, cell)))
+            (heading)
             @if let Some(stored) = &stored { (show(stored)) }
             p { (capitalised(&worst.violation.sentence)) ". " span.aside { (capitalised(&worst.violation.excuse)) "." } }
             dl.words { @for failure in &cell.failures { (command(report, cell, failure)) } }
@@ -142,7 +144,6 @@ fn other_story(
     let case = format!("{}/{}@{}", column.scenario.called, lock.head.variant, story.word());
     html! {
         article.finding id=(id) {
-            (title(&id, place, further_harm(story)))
             @if let Some(stored) = &stored { (show(stored)) }
             p { (report.commands().replay(&case)) }
         }
