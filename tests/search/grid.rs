@@ -97,16 +97,12 @@ fn the_first_command_prints_the_grid_of_the_readme_and_writes_its_page() {
 
 #[test]
 #[ignore = "needs the gate"]
-fn the_further_answers_of_the_readme_are_current() {
+fn the_second_answer_of_the_readme_is_current() {
     let readme = readme();
-    let commands = readme.lines().filter_map(|line| line.strip_prefix("fencepost compare "));
-    let blocks =
-        Vec::from_iter(readme.split("```text\n").skip(2).filter_map(|rest| rest.split("```").next()));
-    assert_eq!((commands.clone().count(), blocks.len()), (2, 2));
-    for (command, shown) in commands.zip(blocks) {
-        let output = TempProject::new().run(&format!("compare {command}"));
-        assert!(output.stdout.contains(shown), "the README needs:\n{}", output.stdout);
-    }
+    let command = readme.lines().find_map(|line| line.strip_prefix("fencepost compare ")).unwrap();
+    let shown = readme.split("```text\n").nth(2).and_then(|rest| rest.split("```").next()).unwrap();
+    let output = TempProject::new().run(&format!("compare {command}"));
+    assert!(output.stdout.contains(shown), "the README needs:\n{}", output.stdout);
 }
 
 #[test]

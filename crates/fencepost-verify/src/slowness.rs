@@ -15,7 +15,7 @@ use fencepost_sweep::run_guarded;
 const FAST: Span = Span::from_micros(100);
 /// The parts that can be slow, in the order of [`World::calm`].
 const PARTS: [&str; 2] = ["the network", "the disks"];
-pub(crate) const NETWORK: usize = 0;
+const NETWORK: usize = 0;
 
 impl Verifier<'_> {
     /// Runs a plan, and puts what its slow network or disks explain outside the claims.
@@ -54,7 +54,12 @@ impl Verifier<'_> {
         Ok(None)
     }
 
-    pub(crate) fn slowest_of(&self, part: usize) -> Result<Option<Span>, String> {
+    /// The longest latency with which a lone client gets the lock; `None` if none was found.
+    pub(crate) fn slowest_network(&self) -> Result<Option<Span>, String> {
+        self.slowest_of(NETWORK)
+    }
+
+    fn slowest_of(&self, part: usize) -> Result<Option<Span>, String> {
         self.slowest[part].get_or_init(|| self.find_slowest(part)).clone()
     }
 

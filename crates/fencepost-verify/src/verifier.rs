@@ -1,6 +1,5 @@
 //! The things that every step of a verification needs.
 
-use crate::slowness::NETWORK;
 use crate::subject::Subject;
 use crate::world::{
     self, FIRST_BARE_MAJORITY, FIRST_ROUTINE, FIRST_SLOW_STEP, REHEARSAL, Rehearsal, Routine, World,
@@ -104,7 +103,7 @@ impl<'a> Verifier<'a> {
             let run = run_guarded(self.catalogue, &plan, self.runtime, true)?;
             let mut learned = Rehearsal::of(self.subject, plan.length, &run);
             if self.subject.has_opaque_client() {
-                learned.slowest_latency = self.slowest_of(NETWORK)?;
+                learned.slowest_latency = self.slowest_network()?;
             }
             Ok(learned)
         };
