@@ -118,7 +118,7 @@ impl<'a> Conflict<'a> {
         self.timeline.promises_of(belief.tenure).filter(|grant| grant.from <= self.second.from)
     }
 
-    /// Such as ` on node-1 and node-2`; empty unless the lock needs a majority of grants.
+    /// Names the granting servers, as in ` on node-1 and node-2`. The text is empty unless the lock needs a majority.
     fn place(&self, belief: &BeliefPeriod) -> String {
         let nodes = self.nodes(self.grants(belief).map(|grant| grant.node));
         if self.run.judgement.quorum > 1 && !nodes.is_empty() {
@@ -153,7 +153,7 @@ impl<'a> Conflict<'a> {
     /// One sentence for each way in which servers stopped keeping the first client's lock.
     fn losses(&self) -> Vec<String> {
         let holder = self.name(self.first);
-        // What happens to a lock after its holder has let it go is no cause.
+        // Ignore losses after the holder has stopped relying on the lock, because they cannot be the cause.
         let until = self.first.until.map_or(self.second.from, |end| end.min(self.second.from));
         let end = |grant: &PromisePeriod| match (grant.gone.filter(|(at, _)| *at <= until), grant.ended) {
             (None | Some((_, EndReason::Expired)), Some(ended)) if ended <= until => Some(None),
