@@ -6,6 +6,7 @@ use super::fixes::alternative;
 use crate::formatting::{distinct, either, list};
 use fencepost_explore::grid::GridTable;
 use fencepost_job::{Choice, Fix, JobAnswer, JobKind, Pick, Picks, RowAnswer, Rule, is_for_production};
+use fencepost_model::lock_name;
 
 /// The most locks that a headline names for one need.
 const MOST_IN_HEADLINE: usize = 4;
@@ -29,8 +30,9 @@ impl Verdict {
             let mut sentences =
                 vec![format!("Efficiency means that a rare duplicate of the work is acceptable: {why}.")];
             sentences.extend(survivors(job, &work));
+            let told = products(table, job, &picks.correct_data);
             sentences
-                .extend(products(table, job, &picks.double_work).into_iter().filter(|_| data.is_empty()));
+                .extend(products(table, job, &picks.double_work).into_iter().filter(|it| !told.contains(it)));
             paragraphs.push(sentences.join(" "));
         }
         paragraphs.extend(distinct(work.iter().chain(&data).filter_map(|row| endless_outage(row))));
@@ -66,9 +68,9 @@ fn for_correctness(table: &GridTable, job: &JobAnswer, pick: &Pick, picked: &[&R
 fn products(table: &GridTable, job: &JobAnswer, pick: &Pick) -> Vec<String> {
     let product = |index: &usize| {
         let (name, lock) = (job.rows[*index].lock_name(), &table.locks[*index].head.lock);
-        match &**lock {
+        match lock_name::stored(lock) {
             "raft" => Some(format!("Products that work like {name} are etcd and Consul.")),
-            "paxos" | "quorum" => Some(format!(
+            lock_name::PAXOS => Some(format!(
                 "In {name}, a majority agrees on each lease by Paxos. No product implements it, so you would have to build it."
             )),
             _ if is_for_production(lock) => None,
