@@ -68,6 +68,19 @@ fn a_fault_of_a_fixed_size_may_have_to_begin_early_in_the_work() {
     assert_eq!(answer("early-partition").worst, Some(Harm::Data));
 }
 
+/// A partition that ends 40 s after the write lets the release overtake that write. The shortest one lasts 144 s.
+#[test]
+fn a_long_fault_may_have_to_end_soon_after_a_step() {
+    assert_eq!(answer("partition-ends-soon-after-write").worst, Some(Harm::Data));
+}
+
+/// An election holds up a grant, so the holder reaches its deadline between two writes. 2 of 1,000 plain runs show that.
+#[test]
+#[ignore = "needs the gate"]
+fn a_delayed_grant_can_leave_a_job_half_done() {
+    assert_eq!(answer("election-uses-up-lease").worst, Some(Harm::Data));
+}
+
 /// These splits are too short for a failover. They do harm only if they hold up a renewal, or its answer.
 #[test]
 #[ignore = "needs the gate"]

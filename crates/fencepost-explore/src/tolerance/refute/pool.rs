@@ -6,8 +6,8 @@ use crate::tolerance::claim::Claim;
 use crate::tolerance::ends::{Class, exchange};
 use crate::tolerance::faults::duration;
 use crate::tolerance::runner::{Outcome, Runner};
-use fencepost_model::property_name::{EXCLUSIVE_BELIEF, KEEPS_SERVING, NO_LOST_UPDATE};
-use fencepost_model::{Gate, Span};
+use fencepost_model::property_name::{COMPLETE, EXCLUSIVE_BELIEF, KEEPS_SERVING, NO_LOST_UPDATE};
+use fencepost_model::{Gate, Span, UseCase};
 use fencepost_sweep::Harm;
 use fencepost_sweep::store::is_safety;
 use std::cmp::Reverse;
@@ -18,7 +18,8 @@ pub(super) enum Danger {
     Quiet,
     /// A leader changed, a renewal was in trouble, or a milder harm was done.
     Disturbed,
-    /// A holder outlasted its lock, so only the order of events has prevented the harm.
+    /// A holder outlasted its lock, or a wait left too little of a lease for its job. Only the order of events has
+    /// prevented the harm.
     Near,
     /// A single event decides whether a holder keeps its lock, and no run shows how nearly that has gone wrong.
     Cliff,
@@ -67,6 +68,9 @@ pub(super) struct Pool {
     pub danger: Danger,
     /// Whether a stale write could get past the gate, if there is one.
     pub is_data_at_risk: bool,
+    /// The longest delay of a grant after which a job still ends before its deadline. `None` unless a holder that stops
+    /// there can leave its job half done.
+    slack: Option<Span>,
 }
 
 impl Pool {
@@ -83,6 +87,7 @@ impl Pool {
             is_data_at_risk: runner.has_data
                 && (is_open || has_bad_tokens)
                 && !variant.gate.checks_versions(),
+            slack: slack(runner).filter(|_| (claim.harm)(COMPLETE)),
         };
         let (of_scenario, of_search): (Vec<_>, Vec<_>) = runner.tried.iter().partition(|it| it.world.is_seed);
         of_search.into_iter().for_each(|candidate| pool.add(runner, claim, candidate));
@@ -131,8 +136,10 @@ impl Pool {
         let needs_stale_holder = seeks_damage || (claim.harm)(EXCLUSIVE_BELIEF);
         let belief_overrun = if needs_stale_holder { outcome.belief_overrun } else { Span::ZERO };
         let overrun = if seeks_damage { outcome.write_overrun } else { belief_overrun };
+        let can_stop_half_way =
+            outcome.is_lock_at_stake && self.slack.is_some_and(|slack| outcome.longest_outage > slack);
         Nearness {
-            is_near: overrun.max(belief_overrun).0 > claim.noticeable(),
+            is_near: overrun.max(belief_overrun).0 > claim.noticeable() || can_stop_half_way,
             has_two_holders: seeks_damage && outcome.broken.contains_key(EXCLUSIVE_BELIEF),
             room: overrun.saturating_sub(exchange(&candidate.world.plan)),
             overrun,
@@ -142,6 +149,13 @@ impl Pool {
             outage: outcome.longest_outage,
         }
     }
+}
+
+fn slack(runner: &Runner<'_>) -> Option<Span> {
+    let workload = &runner.stage.written.workload;
+    let has_steps = workload.use_case().is_some_and(UseCase::is_transfer);
+    let can_stop = has_steps && workload.obeys_deadline && !runner.has_renewals();
+    can_stop.then(|| runner.target.lease().saturating_sub(workload.hold.max()))
 }
 
 impl Nearness {
