@@ -11,8 +11,11 @@ from typing import Any
 
 FOLDER = Path(__file__).resolve().parents[2] / "crates/fencepost-report/src/recipe"
 MARKER = "# printed from here\n"
-MAX_LINES = 30
-MAX_COLUMNS = 96
+# Begins a further line of a statement under `# Once:`.
+CONTINUATION = "\n#       "
+MAX_STATEMENTS = 30
+# A terminal of 80 columns indents the code by two.
+MAX_COLUMNS = 78
 
 sys.path.append(str(FOLDER))
 
@@ -38,15 +41,17 @@ def load(name: str, driver_errors: dict[str, type[Exception]]) -> Program:
         f"{name} has code that is not printed"
     )
     lines = printed.splitlines()
-    assert len(lines) <= MAX_LINES, f"{name} has too many lines"
     assert max(map(len, lines)) <= MAX_COLUMNS, f"{name} has a line that is too long"
     [definition] = ast.parse(printed).body
     assert isinstance(definition, ast.FunctionDef), f"{name} is not one function"
+    statements = [node for node in ast.walk(definition) if isinstance(node, ast.stmt)]
+    assert len(statements) <= MAX_STATEMENTS, f"{name} has too many statements"
 
     scope: dict[str, Any] = {}
     exec(compile(head + MARKER + printed, path, "exec", dont_inherit=True), scope)
     scope.update(driver_errors)
-    once = re.findall(r"^# Once: (.+)$", printed, re.MULTILINE)
+    unfolded = printed.replace(CONTINUATION, " ")
+    once = re.findall(r"^# Once: (.+)$", unfolded, re.MULTILINE)
     return Program(scope[definition.name], tuple(once))
 
 

@@ -1,4 +1,4 @@
-//! The conditions under which the code of a fix works. Each is one line of comment above that code.
+//! The conditions under which the code of a fix works. Each is a comment above that code.
 
 use fencepost_job::Fix;
 

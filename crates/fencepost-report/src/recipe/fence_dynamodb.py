@@ -5,8 +5,11 @@ from interfaces import FencedLock, Key, Table, Work
 
 
 # printed from here
-def update_order(table: Table, lock: FencedLock, key: Key, job_id: str, work: Work) -> None:
-    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+def update_order(
+    table: Table, lock: FencedLock, key: Key, job_id: str, work: Work
+) -> None:
+    # A retry releases the lock, takes it again and reads again.
+    for _ in range(5):
         with lock as token:
             is_newest = Attr("fence").lt(token) | Attr("fence").not_exists()
             try:
@@ -18,17 +21,24 @@ def update_order(table: Table, lock: FencedLock, key: Key, job_id: str, work: Wo
                     ReturnValues="ALL_NEW",
                 )["Attributes"]
                 if job_id in item.get("jobs", []):
-                    return  # our own write succeeded; only the SDK's retry of it was refused
-                jobs = [job_id] + item.get("jobs", [])[:99]  # the last 100 jobs
+                    # Our write succeeded; only the SDK's retry was refused.
+                    return
+                # Remember the last 100 jobs.
+                jobs = [job_id] + item.get("jobs", [])[:99]
                 table.update_item(
                     Key=key,
                     UpdateExpression="SET #state = :state, jobs = :jobs",
                     ConditionExpression=Attr("fence").eq(token),
                     ExpressionAttributeNames={"#state": "state"},
-                    ExpressionAttributeValues={":state": work(item["state"]), ":jobs": jobs},
+                    ExpressionAttributeValues={
+                        ":state": work(item["state"]),
+                        ":jobs": jobs,
+                    },
                 )
                 return
-            except table.meta.client.exceptions.ConditionalCheckFailedException:
+            except (
+                table.meta.client.exceptions.ConditionalCheckFailedException
+            ):
                 if "Item" not in table.get_item(Key=key, ConsistentRead=True):
                     raise LookupError("no such order") from None
     raise RuntimeError("gave up after 5 attempts")

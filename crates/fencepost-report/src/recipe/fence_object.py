@@ -7,25 +7,36 @@ from interfaces import S3, FencedLock, Work
 
 
 # printed from here
-def update_order(s3: S3, lock: FencedLock, key: str, job_id: str, work: Work) -> None:
-    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+def update_order(
+    s3: S3, lock: FencedLock, key: str, job_id: str, work: Work
+) -> None:
+    # A retry releases the lock, takes it again and reads again.
+    for _ in range(5):
         with lock as token:
             reply = s3.get_object(Bucket="orders", Key=key)
             order = json.load(reply["Body"])
             if job_id in order.get("jobs", []):
-                return  # our own write succeeded, and only the SDK's retry of it was refused
+                # Our write succeeded; only the SDK's retry was refused.
+                return
             if order.get("fence", 0) >= token:
                 continue  # a later holder has been here
             try:
-                order["fence"] = token  # the first write stores only the token
+                # The first write stores only the token.
+                order["fence"] = token
                 body = json.dumps(order)
-                ours = s3.put_object(Bucket="orders", Key=key, Body=body, IfMatch=reply["ETag"])
+                ours = s3.put_object(
+                    Bucket="orders", Key=key, Body=body, IfMatch=reply["ETag"]
+                )
                 order["state"] = work(order["state"])
-                order["jobs"] = [job_id] + order.get("jobs", [])[:99]  # the last 100 jobs
+                # Remember the last 100 jobs.
+                order["jobs"] = [job_id] + order.get("jobs", [])[:99]
                 body = json.dumps(order)
-                s3.put_object(Bucket="orders", Key=key, Body=body, IfMatch=ours["ETag"])
+                s3.put_object(
+                    Bucket="orders", Key=key, Body=body, IfMatch=ours["ETag"]
+                )
                 return
             except ClientError as error:
-                if error.response["ResponseMetadata"]["HTTPStatusCode"] not in (409, 412):
+                status = error.response["ResponseMetadata"]["HTTPStatusCode"]
+                if status not in (409, 412):
                     raise  # such as NoSuchKey, for an order that was deleted
     raise RuntimeError("gave up after 5 attempts")

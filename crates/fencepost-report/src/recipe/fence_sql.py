@@ -11,16 +11,22 @@ from interfaces import Cursor, FencedLock, Work
 # Once: ALTER TABLE orders ADD fence bigint NOT NULL DEFAULT 0
 # Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
 # Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
-def update_order(db: Cursor, lock: FencedLock, order_id: int, job_id: str, work: Work) -> None:
+def update_order(
+    db: Cursor, lock: FencedLock, order_id: int, job_id: str, work: Work
+) -> None:
     store_token = "UPDATE orders SET fence = %s WHERE id = %s AND fence < %s"
-    write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND fence = %s"
-    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+    write = """UPDATE orders SET state = %s, version = version + 1
+        WHERE id = %s AND fence = %s"""
+    # A retry releases the lock, takes it again and reads again.
+    for _ in range(5):
         with lock as token:
             try:
                 db.execute("BEGIN")
                 db.execute(store_token, [token, order_id, token])
                 is_newest = db.rowcount == 1
-                db.execute("SELECT state FROM orders WHERE id = %s", [order_id])
+                db.execute(
+                    "SELECT state FROM orders WHERE id = %s", [order_id]
+                )
                 row = db.fetchone()
                 if row is None:
                     raise LookupError("no such order")
@@ -28,11 +34,15 @@ def update_order(db: Cursor, lock: FencedLock, order_id: int, job_id: str, work:
                 if db.fetchone() is not None:
                     return  # an earlier attempt has committed
                 if is_newest:
-                    db.execute("COMMIT")  # from now on, the row refuses earlier holders
+                    # From now on, the row refuses earlier holders.
+                    db.execute("COMMIT")
                     db.execute("BEGIN")
                     db.execute(write, [work(row[0]), order_id, token])
-                    if db.rowcount == 1:  # MySQL counts changed rows, so `write` raises version
-                        db.execute("INSERT INTO jobs (id) VALUES (%s)", [job_id])
+                    # MySQL counts changed rows, so `write` raises version.
+                    if db.rowcount == 1:
+                        db.execute(
+                            "INSERT INTO jobs (id) VALUES (%s)", [job_id]
+                        )
                         db.execute("COMMIT")
                         return
             finally:

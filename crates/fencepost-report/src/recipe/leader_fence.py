@@ -7,7 +7,8 @@ from interfaces import Cursor, Decisions, FencedLock
 # Once: CREATE TABLE leadership (id int PRIMARY KEY, fence bigint NOT NULL)
 # Once: INSERT INTO leadership VALUES (1, 0)
 def lead(db: Cursor, lock: FencedLock, decisions: Decisions) -> None:
-    store_token = "UPDATE leadership SET fence = %s WHERE id = 1 AND fence < %s"
+    store_token = """UPDATE leadership SET fence = %s
+        WHERE id = 1 AND fence < %s"""
     check = "SELECT 1 FROM leadership WHERE id = 1 AND fence = %s FOR UPDATE"
     with lock as token:  # once for the whole term
         try:
@@ -20,7 +21,9 @@ def lead(db: Cursor, lock: FencedLock, decisions: Decisions) -> None:
                 db.execute("BEGIN")
                 db.execute(check, [token])
                 if db.fetchone() is None:
-                    raise RuntimeError("there is a later leader, so step down")
+                    raise RuntimeError(
+                        "there is a later leader, so step down"
+                    )
                 write_decision(db)
                 db.execute("COMMIT")  # step down after an error too
         finally:

@@ -12,5 +12,6 @@ def lead(connect: Connect, decisions: Decisions) -> None:
         db.execute("COMMIT")  # the lock belongs to the session, and stays
         for write_decision in decisions:
             db.execute("BEGIN")
-            write_decision(db)  # only on this connection: step down if it breaks
+            # Only on this connection: step down if it breaks.
+            write_decision(db)
             db.execute("COMMIT")

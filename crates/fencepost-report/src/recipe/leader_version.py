@@ -7,7 +7,8 @@ from interfaces import Cursor, Decisions, Lock
 # Once: CREATE TABLE leadership (id int PRIMARY KEY, version bigint NOT NULL)
 # Once: INSERT INTO leadership VALUES (1, 0)
 def lead(db: Cursor, lock: Lock, decisions: Decisions) -> None:
-    check = "UPDATE leadership SET version = version + 1 WHERE id = 1 AND version = %s"
+    check = """UPDATE leadership SET version = version + 1
+        WHERE id = 1 AND version = %s"""
     with lock:  # once for the whole term
         try:
             db.execute("BEGIN")
@@ -21,7 +22,9 @@ def lead(db: Cursor, lock: Lock, decisions: Decisions) -> None:
                 db.execute("BEGIN")
                 db.execute(check, [version])
                 if db.rowcount == 0:
-                    raise RuntimeError("another leader has written, so step down")
+                    raise RuntimeError(
+                        "another leader has written, so step down"
+                    )
                 write_decision(db)
                 db.execute("COMMIT")  # step down after an error too
                 version += 1

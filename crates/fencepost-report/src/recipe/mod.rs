@@ -2,7 +2,11 @@
 
 mod conditions;
 
+use crate::width::{TEXT, wrapped};
 use fencepost_job::{Fix, JobKind};
+
+/// The longest line of a recipe. A terminal indents it by two columns.
+const WIDTH: usize = TEXT - 2;
 
 /// The line of a recipe's file below which its text is printed.
 const FIRST_LINE: &str = "# printed from here\n";
@@ -39,7 +43,7 @@ impl RecipeFor<'_> {
     /// needs no code.
     pub fn in_store(self, store: DataStore) -> Option<String> {
         let (_, printed) = self.file(store)?.split_once(FIRST_LINE).expect("each recipe has this line");
-        let conditions = conditions::of(self.fix, printed).into_iter().map(|it| format!("# {it}\n"));
+        let conditions = conditions::of(self.fix, printed).into_iter().map(comment);
         Some(String::from_iter(conditions) + printed)
     }
 
@@ -102,6 +106,10 @@ impl RecipeFor<'_> {
             _ => return None,
         })
     }
+}
+
+fn comment(text: &str) -> String {
+    wrapped("# ", "#   ", text, WIDTH)
 }
 
 /// Says where a program finds the token of the model `lock`.

@@ -5,9 +5,12 @@ from interfaces import Cursor, IntegrityError, Lock
 
 # printed from here
 # Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
-def transfer(db: Cursor, lock: Lock, job_id: str, source: int, target: int, cents: int) -> None:
+def transfer(
+    db: Cursor, lock: Lock, job_id: str, source: int, target: int, cents: int
+) -> None:
     write = "UPDATE accounts SET balance = balance + %s WHERE id = %s"
-    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+    # A retry releases the lock, takes it again and reads again.
+    for _ in range(5):
         with lock:
             try:
                 db.execute("BEGIN")
@@ -24,5 +27,6 @@ def transfer(db: Cursor, lock: Lock, job_id: str, source: int, target: int, cent
             except IntegrityError:
                 continue  # a duplicate key: another holder has done this job
             finally:
-                db.execute("ROLLBACK")  # undoes all writes; does nothing after COMMIT
+                # Undoes all writes; does nothing after COMMIT.
+                db.execute("ROLLBACK")
     raise RuntimeError("gave up after 5 attempts")

@@ -4,18 +4,31 @@ from interfaces import Cursor, IntegrityError, Lock
 
 
 # printed from here
-# Once: CREATE TABLE steps (job varchar(64), step int, PRIMARY KEY (job, step))
-def do_steps(db: Cursor, lock: Lock, job_id: str, source: int, target: int, cents: int) -> None:
+# Once: CREATE TABLE steps (job varchar(64), step int,
+#       PRIMARY KEY (job, step))
+def do_steps(
+    db: Cursor, lock: Lock, job_id: str, source: int, target: int, cents: int
+) -> None:
     write = "UPDATE accounts SET balance = balance + %s WHERE id = %s"
-    for _ in range(5):  # after an error or a crash, the next holder calls this for the same job
+    # After an error or a crash, the next holder calls this for the same job.
+    for _ in range(5):
         with lock:
             try:
-                for step, account, change in [(1, source, -cents), (2, target, cents)]:
+                for step, account, change in [
+                    (1, source, -cents),
+                    (2, target, cents),
+                ]:
                     key = [job_id, step]
                     db.execute("BEGIN")
-                    db.execute("SELECT 1 FROM steps WHERE job = %s AND step = %s", key)
+                    db.execute(
+                        "SELECT 1 FROM steps WHERE job = %s AND step = %s",
+                        key,
+                    )
                     if db.fetchone() is None:
-                        db.execute("INSERT INTO steps (job, step) VALUES (%s, %s)", key)
+                        db.execute(
+                            "INSERT INTO steps (job, step) VALUES (%s, %s)",
+                            key,
+                        )
                         db.execute(write, [change, account])
                         if db.rowcount == 0:
                             raise LookupError("no such account")

@@ -6,13 +6,20 @@ from interfaces import Cursor, Lock, Work
 # printed from here
 # Once: ALTER TABLE orders ADD version bigint NOT NULL DEFAULT 0
 # Once: CREATE TABLE jobs (id varchar(64) PRIMARY KEY)
-def update_order(db: Cursor, lock: Lock, order_id: int, job_id: str, work: Work) -> None:
-    write = "UPDATE orders SET state = %s, version = version + 1 WHERE id = %s AND version = %s"
-    for _ in range(5):  # a retry releases the lock, takes it again and reads again
+def update_order(
+    db: Cursor, lock: Lock, order_id: int, job_id: str, work: Work
+) -> None:
+    write = """UPDATE orders SET state = %s, version = version + 1
+        WHERE id = %s AND version = %s"""
+    # A retry releases the lock, takes it again and reads again.
+    for _ in range(5):
         with lock:
             try:
                 db.execute("BEGIN")
-                db.execute("SELECT state, version FROM orders WHERE id = %s", [order_id])
+                db.execute(
+                    "SELECT state, version FROM orders WHERE id = %s",
+                    [order_id],
+                )
                 row = db.fetchone()
                 if row is None:
                     raise LookupError("no such order")

@@ -33,14 +33,15 @@ const PRELUDE: &str = "PATH=\"$PWD/real/examples/services/django/.venv/bin:$PWD/
     recipes=\"crates/fencepost-report/src/recipe tests/recipes\"
     python=\"--no-cache --config real/systems/python/ruff.toml real/systems/python $libraries/python real/tests/programs/real_systems real/tests/programs/try_program/applications $starters\"";
 
-const CHECKS: [&str; 14] = [
+const CHECKS: [&str; 15] = [
     "ruff check $python",
     "ruff format --check $python",
     "mypy --strict --cache-dir \"$1/mypy\" --python-executable real/systems/python/.venv/bin/python real/systems/python/*.py $starters/*.py",
     "sh real/systems/python/install.sh $libraries/python && MYPYPATH=real/systems/python mypy --strict \
      --cache-dir \"$1/mypy-libraries\" --python-executable $libraries/python/.venv/bin/python $libraries/python/*.py",
     "ruff check --no-cache --config tests/recipes/ruff.toml $recipes",
-    "ruff format --check --no-cache --config tests/recipes/ruff.toml $recipes",
+    "ruff format --check --no-cache --config tests/recipes/ruff.toml tests/recipes",
+    "ruff format --check --no-cache --config tests/recipes/ruff.toml --line-length 78 crates/fencepost-report/src/recipe",
     "mypy --strict --config-file tests/recipes/mypy.ini --cache-dir \"$1/mypy-recipes\" \
      --python-executable tests/recipes/.venv/bin/python $recipes",
     "eslint --max-warnings 0 --config $express/eslint.config.js $starters/client.mjs $libraries/node/*.js",

@@ -280,14 +280,14 @@ mod tests {
     #[test]
     fn each_fix_shows_its_own_code_with_its_conditions() {
         for (term, parts) in [
-            ("idempotency key", ["idempotency_key=", "has to keep a key"]),
+            ("idempotency key", ["idempotency_key=", "call this again"]),
             ("claim-first", ["\"claimed\"", "no open transaction"]),
-            ("resumable-steps", ["INSERT INTO steps", "the same `job_id`"]),
+            ("resumable-steps", ["INSERT INTO steps", "same `job_id`"]),
             ("version-check", ["def update_order(", "def lead("]),
         ] {
             let text = explain_term(pages(), term).unwrap_or_default();
             assert!(parts.iter().all(|part| text.contains(part)) && !text.contains("run_tick"), "{text}");
-            assert!(text.lines().all(|line| line.chars().count() <= 100), "{text}");
+            assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
         }
     }
 

@@ -168,7 +168,7 @@ impl Page {
             text.push('\n');
         }
         for line in self.code.lines() {
-            text += format!("    {line}").trim_end();
+            text += format!("  {line}").trim_end();
             text.push('\n');
         }
         text
