@@ -1,6 +1,6 @@
 //! Gives each machine a lane: first the servers, then the clients, then the resource.
 
-use super::Step;
+use super::{Step, StepKind};
 use fencepost_model::{OwnerId, ProcessId, ProcessRole, Roster};
 
 /// Further clients share one lane.
@@ -13,6 +13,7 @@ pub(in crate::replay) struct MachineLanes {
 
 impl MachineLanes {
     /// The clients of the `involved` owners are the first to get a lane. A probe or a resource needs a step.
+    /// If the run has a violation in which clients take part, the others share one lane.
     pub(super) fn of(roster: &Roster, involved: &[OwnerId], steps: &[Step]) -> MachineLanes {
         let mut has_step = vec![false; roster.processes.len()];
         let places = steps.iter().flat_map(|step| [step.process, step.flight.map(|(target, _)| target)]);
@@ -26,7 +27,12 @@ impl MachineLanes {
         );
         let is_involved = |process| involved.iter().any(|owner| roster.process_of(*owner) == process);
         clients.sort_by_key(|process| (!is_involved(*process), !is_active(process)));
-        let rest = clients.split_off(clients.len().min(MAX_CLIENTS));
+        let has_violation = steps.iter().any(|step| step.kind == StepKind::Violation);
+        let with_lane = match has_violation && !involved.is_empty() {
+            true => clients.iter().filter(|process| is_involved(**process)).count(),
+            false => clients.len(),
+        };
+        let rest = clients.split_off(with_lane.min(MAX_CLIENTS));
         clients.sort_by_key(|process| (role(process) == ProcessRole::Probe, *process));
         let mut all = Vec::from_iter(with_role(ProcessRole::Server).chain(clients).map(Some));
         all.extend(rest.iter().any(is_active).then_some(None));

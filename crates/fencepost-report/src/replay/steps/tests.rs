@@ -128,3 +128,16 @@ fn a_crowd_of_clients_shares_a_lane() {
     assert_eq!(lanes.names(&run.roster)[lanes.of_process(ProcessId(39))..], ["other clients"]);
     assert_eq!(lanes.all.len(), lanes::MAX_CLIENTS + 1);
 }
+
+#[test]
+fn a_client_without_a_part_in_the_violation_has_no_lane_of_its_own() {
+    let lanes =
+        |run: &TestRun| RunSteps::of(&run.recorded(), StepLimits::NONE).lanes.names(&run.roster).join(", ");
+    let mut run = TestRun::default();
+    assert_eq!(lanes(&run), "store, c1, c2, resource");
+    let request = Event { n: 3, at: ms(8_000), kind: delivered(ProcessId(3), ProcessId(0), 7_999) };
+    run.history.insert(3, request);
+    assert_eq!(lanes(&run), "store, c1, c2, other clients, resource");
+    run.judgement = Judgement::default();
+    assert_eq!(lanes(&run), "store, c1, c2, c3, resource");
+}
