@@ -80,3 +80,49 @@ for (const file of [`${MOVED}/index.html`, join(GALLERY, 'index.html')]) {
     }
   });
 }
+
+/** Returns each lock's cells by the labels of their rows, from all pieces of the first table. */
+function cellsByLock(page) {
+  return page.locator('#locks table, table#locks').evaluateAll((tables) => {
+    const locks = {};
+    for (const table of tables) {
+      const names = [...table.tHead.rows[0].cells].slice(1).map((cell) => cell.textContent);
+      for (const row of table.querySelectorAll('tr:has(th[scope=row])')) {
+        const label = row.cells[0].firstChild.textContent.trim();
+        names.forEach((name, column) => ((locks[name] ??= {})[label] = row.cells[column + 1].textContent));
+      }
+    }
+    return locks;
+  });
+}
+
+const protectsData = (cells) => ['yes', 'by transaction'].includes(cells['protect data']);
+const LIBRARY_SENTENCES = [
+  [/never damaged: (.+?) are equal here/, protectsData],
+  [/For ([^.]+?), that holds if the data is in the lock's database/, (cells) => cells['protect data'] === 'by transaction'],
+  [/while one server is down, take (.+?)\./, (cells) => cells['server loss'] !== 'until it returns'],
+  [/With ([^.]+?), you can protect one row by a version check/, (cells) => !protectsData(cells)],
+];
+const names = (list) => list.split(/, | or | and /).sort();
+
+testPage('each recommending sentence about the libraries agrees with their table', join(GALLERY, 'comparison.html'), {}, async (page) => {
+  const text = await page.locator('main').innerText();
+  const locks = await cellsByLock(page);
+  for (const [sentence, passes] of LIBRARY_SENTENCES) {
+    const picked = Object.keys(locks).filter((lock) => passes(locks[lock]));
+    assert.deepEqual(names(text.match(sentence)[1]), picked.sort(), String(sentence));
+  }
+
+  const cheapest = locks[text.match(/For efficiency, take (\S+)\s/)[1]];
+  assert.equal(cheapest.servers, '1');
+  assert.notEqual(cheapest['holder crash'], 'for ever');
+
+  const [, quickest, shortest, slowest, longest] = text.match(/After a holder crash, (\S+) is unavailable for (.+?), but (\S+) for (.+?)\.\s/);
+  assert.deepEqual([locks[quickest]['holder crash'], locks[slowest]['holder crash']], [shortest, longest]);
+
+  const cures = [...text.matchAll(/no (crash|partition) breaks the mutual exclusion of (.+?)\./g)];
+  assert.ok(cures.length > 0);
+  for (const [sentence, fault, cured] of cures) {
+    assert.ok(names(cured).every((lock) => locks[lock][`a ${fault}`] !== 'safe'), sentence);
+  }
+});

@@ -89,7 +89,8 @@ fn sigterm_keeps_the_findings_even_if_it_comes_twice() {
 #[test]
 fn a_stopped_comparison_calls_nothing_safe() {
     let text = stopped(&TempProject::new(), "compare raft --lease 1h --seeds 1000", SIGINT).expect(130, &[]);
-    let rows = Vec::from_iter(text.lines().filter(|line| line.trim_start().starts_with("raft")));
+    let table = text.lines().skip_while(|line| !line.starts_with("Which faults can"));
+    let rows = Vec::from_iter(table.take_while(|line| !line.is_empty()));
     assert!(rows.iter().any(|row| row.contains("not run")), "{text}");
     assert!(!rows.iter().any(|row| row.contains("safe")) && !text.contains("In CI"), "{text}");
 }

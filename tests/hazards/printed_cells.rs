@@ -9,7 +9,7 @@ use rand::{RngExt, SeedableRng};
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-/// The floors that are a fault's length, each with the columns of the table that it has to agree with.
+/// The floors that are a fault's length, each with the rows of the table that it has to agree with.
 const SIZED: [(&str, &[&str]); 4] = [
     ("pause", &["pause"]),
     ("unreachable", &["partition", "refused"]),
@@ -75,11 +75,14 @@ fn admits(cell: &str, floor: u64) -> Option<bool> {
     }
 }
 
-/// The cells of the short table by their columns.
+/// The cells of the job as it is, by their rows in the short table.
 fn table(text: &str) -> BTreeMap<&str, &str> {
-    let cells = |line| Vec::from_iter(str::split(line, "  ").map(str::trim).filter(|it| !it.is_empty()));
-    let lines = Vec::from_iter(text.lines().skip_while(|line| !line.starts_with("Which faults can")).take(3));
-    cells(lines[1]).into_iter().zip(cells(lines[2]).into_iter().skip(1)).collect()
+    let row = |line| {
+        let mut cells = str::split(line, "  ").map(str::trim).filter(|it| !it.is_empty());
+        Some((cells.next()?, cells.next()?))
+    };
+    let lines = text.lines().skip_while(|line| !line.starts_with("Which faults can"));
+    lines.skip(2).map_while(row).collect()
 }
 
 /// Returns the floors that passed, and those that failed.

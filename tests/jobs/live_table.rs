@@ -17,7 +17,7 @@ fn tables(locks: &[&str]) -> Vec<String> {
         if let JobEvent::Cells(so_far) = event {
             let (table, answer) = so_far();
             let text =
-                anstream::adapter::strip_str(&table_so_far(&table, &answer, 120, usize::MAX)).to_string();
+                anstream::adapter::strip_str(&table_so_far(&table, &answer, 80, usize::MAX)).to_string();
             shown.lock().unwrap().push(text);
         }
     };

@@ -2,6 +2,7 @@
 
 use crate::support::{CATALOGUE, ROOT, TempProject};
 use fencepost::ScenarioIndex;
+use fencepost_explore::grid::Outage;
 use fencepost_job::{JobAnswer, Tolerated};
 use fencepost_model::Span;
 use fencepost_report::page::{DataSheets, LoadedRun, page, short_answer, whole_answer};
@@ -29,10 +30,10 @@ fn worded(loaded: &LoadedRun) -> String {
     anstream::adapter::strip_str(&short_answer(loaded, &sheets, 80)).to_string()
 }
 
-/// The same with `-v`.
+/// The same with `-v`, in a wide terminal.
 fn with_details(loaded: &LoadedRun) -> String {
     let sheets = DataSheets::of(&CATALOGUE, &ScenarioIndex::default(), &loaded.head);
-    anstream::adapter::strip_str(&whole_answer(loaded, &sheets, 100)).to_string()
+    anstream::adapter::strip_str(&whole_answer(loaded, &sheets, 200)).to_string()
 }
 
 fn stored(name: &str) -> String {
@@ -137,15 +138,44 @@ fn a_headline_counts_the_locks_of_a_large_tie() {
     assert_says(&text, &["For correctness, take one of 5 locks with its own transaction"]);
 }
 
-/// Code keeps its lines, because a reader copies it.
 #[test]
-fn every_table_and_sentence_fits_80_columns() {
+fn the_whole_answer_fits_80_columns() {
     for (name, _) in COMMANDS {
         let text = stored(name);
-        let before_code = text.split("The code to write").next().unwrap();
-        assert!(before_code.lines().all(|line| line.chars().count() <= 80), "{text}");
-        assert!(before_code.matches("a partition  ").count() <= 1, "the table is split:\n{text}");
+        assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+        assert!(text.matches("a partition  ").count() <= 1, "the table is split:\n{text}");
     }
+}
+
+#[test]
+fn the_table_of_one_lock_is_the_same_in_a_wide_terminal() {
+    assert_says(&with_details(&loaded("call")), &["redis + idempotency key + claim first crash any crash"]);
+}
+
+#[test]
+fn a_lock_that_only_efficiency_picks_is_named_with_its_products() {
+    let mut loaded = loaded("two-locks");
+    assert!(!worded(&loaded).contains("No product"));
+    let picked = loaded.answer.as_ref().unwrap().picks.as_ref().unwrap().double_work.rows[0];
+    loaded.grid.tables[0].locks[picked].head.lock = "naive-quorum".into();
+    assert_says(&worded(&loaded), &["No product implements redisson-rlock, so you would have to build it."]);
+}
+
+#[test]
+fn a_tie_names_its_outages_if_they_differ_widely() {
+    let with_outage = |outage: Option<Outage>| {
+        edited("two-locks", |answer| {
+            let picks = answer.picks.as_mut().unwrap();
+            picks.correct_data.rows.extend(picks.double_work.rows.clone());
+            for facts in answer.rows.iter_mut().flat_map(|row| &mut row.facts) {
+                facts.dead_holder = outage.or(facts.dead_holder);
+            }
+        })
+    };
+    let sentence =
+        "After a holder crash, redisson-rlock is unavailable for 30 s, but pg-advisory-lock for 2 h 11 min.";
+    assert_says(&with_outage(None), &["holder crash 2 h 11 min 30 s", sentence]);
+    assert!(!with_outage(Some(Outage::Lasts(Span::from_millis(30_000)))).contains("After a holder"));
 }
 
 #[test]

@@ -96,7 +96,7 @@ fn the_guard_records_the_margin_that_a_reserve_gives_and_notices_its_removal() {
     project.write("lock.toml", accepted.replace(", reserve = '2s'", ""));
     project
         .run("compare lock.toml")
-        .expect(1, &["pause in a partition, two holders: any pause now (floor: 2s)"]);
+        .expect(1, &["pause in a partition, mutual exclusion: any pause now (floor: 2s)"]);
 }
 
 /// The grant's answer arrives after the lease has ended. The next renewal saves the lock, unless a rival polls before it.

@@ -20,7 +20,7 @@ fencepost_model::named! {
         /// a fence got tokens out of order, so it refuses the new holder or accepts an old one
         OldTokens = "tokens go back",
         /// two clients had the lock, and nothing checks their writes
-        TwoHolders = "two holders",
+        TwoHolders = "mutual exclusion is violated",
         /// nobody got the lock again after the operation was over
         Stuck = "the lock is stuck",
         /// a run could not be judged, or the operation never struck

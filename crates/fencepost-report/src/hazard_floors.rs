@@ -29,7 +29,7 @@ pub(crate) fn cell_in_words(cell: &HazardCell) -> String {
         Harm::Fencing => "an old token",
         Harm::Progress => "a stuck lock",
         Harm::Skipped => "a lost lock",
-        _ => "two holders",
+        _ => "a violation of mutual exclusion",
     };
     if margin.fault.is_none() {
         return format!("{harm} without a fault");

@@ -13,7 +13,7 @@ fencepost_model::named! {
     pub enum GuardedHarm {
         /// damaged data
         Data = "data",
-        /// two holders
+        /// mutual exclusion
         TwoHolders = "two-holders",
     }
 }

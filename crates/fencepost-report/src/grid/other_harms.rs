@@ -79,7 +79,7 @@ fn label(other: &OtherHarm<'_>) -> Label {
         Harm::Exclusion if other.margin.is_some_and(|(it, _)| it.property == EXCLUSIVE_GRANT) => {
             ("granted twice", ", while the first lease still runs")
         }
-        Harm::Exclusion => ("two holders", ""),
+        Harm::Exclusion => ("exclusion violated", ", so two clients hold the lock"),
         Harm::Progress if other.margin.is_some_and(|(it, _)| it.fault.is_none()) => {
             ("slow hand-over", ", a client waits although nobody uses the lock")
         }

@@ -50,7 +50,7 @@ fn of_one(table: &GridTable, lock: &GridLock) -> (&'static str, String) {
         ),
     };
     if has_done(lock, Harm::Exclusion) {
-        why += &format!(" The lock itself had two holders {}.", extent(lock, Harm::Exclusion));
+        why += &format!(" The lock itself violated mutual exclusion {}.", extent(lock, Harm::Exclusion));
     }
     (word, why)
 }
@@ -70,7 +70,7 @@ fn of_several(table: &GridTable, locks: &[&GridLock]) -> Answer {
     }
     let unguarded = Vec::from_iter(safe.iter().copied().filter(|lock| lock.gate() == Gate::None));
     sentences.extend(sentence(&unguarded, UNGUARDED));
-    sentences.extend(sentence(&held_twice, "the lock itself had two holders"));
+    sentences.extend(sentence(&held_twice, "the lock itself violated mutual exclusion"));
     sentences.extend(other_failures(&safe));
     sentences.extend(weakest(locks));
     sentences.push(scope(table));
@@ -78,8 +78,8 @@ fn of_several(table: &GridTable, locks: &[&GridLock]) -> Answer {
     let all = locks.len();
     let holders = match held_twice.len() {
         0 => String::new(),
-        count if count == all => ", but each had two holders".to_owned(),
-        count => format!(", but {count} had two holders"),
+        count if count == all => ", but each violated mutual exclusion".to_owned(),
+        count => format!(", but {count} violated mutual exclusion"),
     };
     let headline = match all - undamaged.len() {
         0 if not_known.is_empty() => {

@@ -68,8 +68,8 @@ pub(crate) struct ShortGrid<'a> {
     pub outages: Vec<Option<Outage>>,
     /// Each column has one cell for each lock.
     pub columns: Vec<(FaultFamily, Vec<ShortCell<'a>>)>,
-    /// Whether an outage that is not known will still be measured.
-    is_running: bool,
+    /// Whether the search is still filling the cells and the outages.
+    pub is_running: bool,
 }
 
 /// Whether the search has finished all cells of a lock in these families.

@@ -78,7 +78,8 @@ fn of_table(table: &GridTable, width: usize) -> String {
     text
 }
 
-/// Draws the short grid with a row for each lock. If that is too wide, each lock gets a column.
+/// Draws the short grid with a column for each lock. If that would be split and rows would not, each lock gets a row.
+/// A grid that is still being filled always has columns, because its cells grow.
 pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
     let names = grid.labels.iter().map(|label| vec![(label.clone(), Style::new())]);
     let mut block = vec![Vec::from_iter([Lines::new()].into_iter().chain(names))];
@@ -88,15 +89,17 @@ pub(crate) fn short_terminal(grid: &ShortGrid<'_>, width: usize) -> String {
     }
     let outages = (0..grid.locks.len()).map(|row| vec![(grid.outage_text(row), Style::new())]);
     block.push([vec![(OUTAGE.to_owned(), HEAD)]].into_iter().chain(outages).collect());
-    if needed(block.iter()) <= width {
-        return draw(&block);
-    }
     let line = |column: &Vec<Lines>| {
         let mut cells = column.iter().map(|lines| lines.first().cloned().unwrap_or_default());
         let label = cells.next().expect("a column has a heading");
         TableLine::Cells(label, cells.map(|(text, style)| (text.trim_start().to_owned(), style)).collect())
     };
-    format!("\n{}", lock_columns(&Vec::from_iter(block.iter().map(line)), width))
+    let lines = Vec::from_iter(block.iter().map(line));
+    let is_split = blocks(&column_widths(&lines), width).len() > 1;
+    if is_split && !grid.is_running && needed(block.iter()) <= width {
+        return draw(&block);
+    }
+    format!("\n{}", lock_columns(&lines, width))
 }
 
 /// A line of a table with a column for each lock.
@@ -109,23 +112,7 @@ pub(crate) enum TableLine {
 
 /// Draws a table with a column for each lock. Columns that do not fit into `width` continue below.
 pub(crate) fn lock_columns(lines: &[TableLine], width: usize) -> String {
-    let rows = lines.iter().filter_map(|line| match line {
-        TableLine::Cells(label, cells) => Some(Vec::from_iter([label].into_iter().chain(cells))),
-        TableLine::Text(_) => None,
-    });
-    let rows = Vec::from_iter(rows);
-    let width_of =
-        |column: usize| rows.iter().map(|row| row[column].0.chars().count() + GAP).max().unwrap_or(0);
-    let widths = Vec::from_iter((0..rows[0].len()).map(width_of));
-    let mut blocks = vec![vec![0]];
-    for column in 1..widths.len() {
-        let last = blocks.last_mut().expect("there is a first block");
-        let needed = last.iter().map(|it| widths[*it]).sum::<usize>() + widths[column] - GAP;
-        match needed > width && last.len() > 1 {
-            true => blocks.push(vec![0, column]),
-            false => last.push(column),
-        }
-    }
+    let widths = column_widths(lines);
     let draw_line = |line: &TableLine, block: &[usize]| match line {
         TableLine::Text(text) => format!("{text}\n"),
         TableLine::Cells(label, cells) => {
@@ -137,7 +124,33 @@ pub(crate) fn lock_columns(lines: &[TableLine], width: usize) -> String {
         }
     };
     let draw_block = |block: &Vec<usize>| String::from_iter(lines.iter().map(|line| draw_line(line, block)));
-    Vec::from_iter(blocks.iter().map(draw_block)).join("\n")
+    Vec::from_iter(blocks(&widths, width).iter().map(draw_block)).join("\n")
+}
+
+/// The width of each column with its gap. The first is that of the labels.
+fn column_widths(lines: &[TableLine]) -> Vec<usize> {
+    let rows = lines.iter().filter_map(|line| match line {
+        TableLine::Cells(label, cells) => Some(Vec::from_iter([label].into_iter().chain(cells))),
+        TableLine::Text(_) => None,
+    });
+    let rows = Vec::from_iter(rows);
+    let width_of =
+        |column: usize| rows.iter().map(|row| row[column].0.chars().count() + GAP).max().unwrap_or(0);
+    (0..rows[0].len()).map(width_of).collect()
+}
+
+/// Divides the columns into blocks that fit into `width`. Each block begins with the labels.
+fn blocks(widths: &[usize], width: usize) -> Vec<Vec<usize>> {
+    let mut blocks = vec![vec![0]];
+    for column in 1..widths.len() {
+        let last = blocks.last_mut().expect("there is a first block");
+        let needed = last.iter().map(|it| widths[*it]).sum::<usize>() + widths[column] - GAP;
+        match needed > width && last.len() > 1 {
+            true => blocks.push(vec![0, column]),
+            false => last.push(column),
+        }
+    }
+    blocks
 }
 
 pub(crate) const fn style(tone: Tone) -> Style {

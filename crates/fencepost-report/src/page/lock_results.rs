@@ -74,7 +74,7 @@ fn damaged_by(contest: &Contest<'_>, one: &Contestant<'_>) -> BTreeSet<&'static 
     let damage = properties.filter(|property| Harm::of_property(&property.property) == Harm::Data);
     let causes = damage.flat_map(|property| &property.standings).flat_map(|it| match &it.standing {
         StandingKind::Outside(assumptions) => assumptions.iter().map(|one| one.word()).collect(),
-        StandingKind::NotClaimed => vec!["nothing is claimed"],
+        StandingKind::NotClaimed => vec!["nothing is guaranteed"],
         StandingKind::Inside => vec!["none: the lock broke its guarantee"],
     });
     causes.collect()

@@ -297,7 +297,7 @@ fn a_suite_says_what_was_measured_and_recommends_nothing() {
     for text in [page(&loaded, None), summary(&loaded, None), decision(&loaded, &DataSheets::default())] {
         for fact in [
             "The data is not safe with 1 of 2 locks under these faults",
-            "gated, the lock itself had two holders.",
+            "gated, the lock itself violated mutual exclusion.",
             "The weakest design is plain: data was damaged in 8 of 32 runs.",
             "These runs say nothing about partitions or wrong clocks.",
         ] {
@@ -326,7 +326,7 @@ fn the_question_is_answered() {
     for (answer, word, reason) in [
         (answer("one-pause", 0, true), "No", "data was damaged in 4 of 8 runs"),
         (answer("one-pause", 1, true), "Yes", "8 random runs and 100 runs of the search"),
-        (answer("one-pause", 1, true), "Yes", "The lock itself had two holders in 4 of 8 runs"),
+        (answer("one-pause", 1, true), "Yes", "The lock itself violated mutual exclusion in 4 of 8 runs"),
         (answer("one-pause", 1, false), "Not known", "there was no search"),
         (answer("calm", 0, true), "Not known", "no fault struck"),
     ] {

@@ -10,7 +10,7 @@ use fencepost_sweep::Row;
 
 /// Widths of the first two columns.
 const TITLE_WIDTH: usize = 40;
-const DAMAGE_WIDTH: usize = 15;
+const DAMAGE_WIDTH: usize = 19;
 
 pub(super) fn header() -> String {
     let line =

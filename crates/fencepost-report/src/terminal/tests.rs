@@ -54,13 +54,13 @@ fn a_scenario_is_a_line_with_its_worst_damage_and_its_cure() {
     ];
     let text = plain(&(overview::header() + &overview::line(Some(&texts()), &rows)));
     let expected = "
-What goes wrong                         Damage         What prevents it
-A holder pauses past its lease          lost updates   a fencing token
+What goes wrong                         Damage             What prevents it
+A holder pauses past its lease          lost updates       a fencing token
 ";
     assert_eq!(format!("\n{text}"), expected);
     rows[1].status = RowStatus::Unexpected;
     let text = plain(&overview::line(Some(&texts()), &rows));
-    assert!(text.ends_with("lost updates   UNEXPECTED\n"), "a cure that failed is not praised: {text}");
+    assert!(text.ends_with("lost updates       UNEXPECTED\n"), "a cure that failed is not praised: {text}");
     rows[1].status = RowStatus::Deferred;
     let text = plain(&overview::line(Some(&texts()), &rows));
     assert!(text.ends_with("lost updates   needs more runs\n"), "{text}");
@@ -72,7 +72,7 @@ fn a_lock_is_a_line_with_how_often_it_broke() {
     let broken = [(EXCLUSIVE_BELIEF, 50), (NO_LOST_UPDATE, 47)];
     assert_eq!(line(&row("plain", &broken)), "  plain   lost updates in 47 of 50 runs\n");
     let overlap = row("fenced", &[(EXCLUSIVE_BELIEF, 49), (PROGRESS, 0)]);
-    assert_eq!(line(&overlap), "  fenced  two holders in 49 of 50 runs, no damage\n");
+    assert_eq!(line(&overlap), "  fenced  exclusion violated in 49 of 50 runs, no damage\n");
     let mut calm = row("calm", &[(PROGRESS, 0)]);
     assert_eq!(line(&calm), "  calm    nothing broke in 50 runs\n");
     calm.tally.faults.clear();

@@ -15,7 +15,7 @@ const WORDS: [(&str, &str); 13] = [
     ("effect", "what the protected data accepted from an owner"),
     ("token", "a number that is larger for each later holder"),
     ("gate", "the check before a write is accepted; `token` refuses tokens older than the newest one seen"),
-    ("claim", "what a lock guarantees, provided that its assumptions hold"),
+    ("guarantee", "what a lock ensures, provided that its assumptions hold"),
     ("within its assumptions", "a violation although all assumptions were true: the lock is broken"),
     ("outside its assumptions", "a violation after an assumption did not hold; the report names it"),
     ("stress run", "a run with faults that are placed to do harm"),

@@ -4,7 +4,7 @@ use super::Verdict;
 use super::choice::{endless_outage, why_none};
 use super::fixes::alternative;
 use crate::formatting::{distinct, either, list};
-use fencepost_explore::grid::GridTable;
+use fencepost_explore::grid::{GridTable, Outage};
 use fencepost_job::{Choice, Fix, JobAnswer, JobKind, Pick, Picks, RowAnswer, Rule, is_for_production};
 use fencepost_model::lock_name;
 
@@ -58,10 +58,27 @@ fn for_correctness(table: &GridTable, job: &JobAnswer, pick: &Pick, picked: &[&R
     let mut sentences =
         vec![format!("Correctness means that the data is never damaged: {}.", reasons(job, pick, protected))];
     sentences.extend(situation(job, picked));
+    sentences.extend(unequal_outages(job, picked));
     sentences.extend(products(table, job, pick));
     let is_fenced = picked.iter().any(|row| row.guarded_by == Some(Fix::Fence));
     sentences.extend(is_fenced.then(|| FENCING.to_owned()));
     sentences.join(" ")
+}
+
+/// Names the two ends of a tie in which a dead holder blocks one lock for over twice as long as another.
+fn unequal_outages(job: &JobAnswer, picked: &[&RowAnswer]) -> Option<String> {
+    let outages = picked.iter().filter_map(|row| match job.facts_of(row)?.dead_holder? {
+        Outage::Lasts(length) => Some((length, row.lock_name())),
+        Outage::Endless => None,
+    });
+    let (shortest, quickest) = outages.clone().min()?;
+    let (longest, slowest) = outages.max()?;
+    (longest > shortest.saturating_mul(2)).then(|| {
+        let [shortest, longest] = [shortest, longest].map(Outage::Lasts);
+        format!(
+            "After a holder crash, {quickest} is unavailable for {shortest}, but {slowest} for {longest}."
+        )
+    })
 }
 
 /// Says which products stand behind the picked locks that are only an algorithm.
