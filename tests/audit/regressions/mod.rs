@@ -51,6 +51,14 @@ fn no_size_is_safe_for_the_data_at_which_a_failover_grants_the_lock_twice() {
     assert!(matches!(answer.margin(Harm::Data).unwrap().safe, Some(Safe::UpTo(0.8..0.936))), "{answer:?}");
 }
 
+/// A plain run has a false reply after a partition of 8.5 s, if the holder releases just after the failover.
+#[test]
+#[ignore = "needs the gate"]
+fn no_size_is_safe_for_the_replies_at_which_a_failover_grants_the_lock_twice() {
+    let answer = answer("false-reply-after-failover");
+    assert!(matches!(answer.margin(Harm::Other).unwrap().safe, Some(Safe::UpTo(7.5..8.5))), "{answer:?}");
+}
+
 /// A plain run has two holders after a jump of 15.2 s, because a long partition holds up a renewal.
 #[test]
 #[ignore = "needs the gate"]
@@ -221,5 +229,5 @@ fn a_harm_that_the_search_meets_in_passing_gets_a_margin() {
 #[ignore = "needs the gate"]
 fn a_harm_that_was_found_by_chance_gets_a_long_attack() {
     let answer = answer("false-reply-by-chance");
-    assert!(matches!(answer.margin(Harm::Other).unwrap().safe, Some(Safe::UpTo(..3.33))), "{answer:?}");
+    assert!(matches!(answer.margin(Harm::Other).unwrap().breaks, Some(..3.33)), "{answer:?}");
 }
