@@ -1,5 +1,7 @@
 //! The width of terminal output.
 
+use crate::formatting::with_units_joined;
+
 /// The width in columns of prose and tables, and of diagrams if `COLUMNS` is unset or invalid.
 pub const TEXT: usize = 80;
 /// The minimum width in columns. Narrower diagrams would be unreadable.
@@ -31,6 +33,11 @@ pub fn wrapped(first: &str, rest: &str, text: &str, width: usize) -> String {
         is_empty = false;
     }
     lines + &format!("{}\n", line.trim_end())
+}
+
+/// Like [`wrapped`], but no line ends between a number and its unit.
+pub(crate) fn wrapped_with_units(first: &str, rest: &str, text: &str, width: usize) -> String {
+    wrapped(first, rest, &with_units_joined(text, "\0"), width).replace('\0', " ")
 }
 
 /// Formats names and their descriptions in two columns. Descriptions are wrapped.

@@ -6,7 +6,7 @@ use crate::grid::margin::{size, tolerated};
 use crate::hazard_floors;
 use crate::paint::{BAD, GOOD, UNCLEAR, paint};
 use crate::setting_changes::{changes_in_words, way_back};
-use crate::width::wrapped;
+use crate::width::{wrapped, wrapped_with_units};
 use fencepost_job::Tolerated;
 use fencepost_job::guard::{
     FloorVerdict, GuardResult, HazardFloor, Loss, Notice, NoticeLevel, Place, Regression,
@@ -148,7 +148,7 @@ pub(super) fn in_terminal(remark: &CiFinding, width: usize) -> String {
     };
     let place = if path.is_empty() { String::new() } else { format!("{path}:{line}: ") };
     let mut text = paint(style, wrapped("", "  ", &format!("{place}{label}{}", remark.heading()), width));
-    text.extend(details.lines().map(|it| wrapped("  ", "    ", it, width)));
+    text.extend(details.lines().map(|it| wrapped_with_units("  ", "    ", it, width)));
     text.extend((!next.is_empty()).then(|| format!("  Next  {next}\n")));
     text
 }

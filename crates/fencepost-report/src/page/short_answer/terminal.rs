@@ -9,7 +9,7 @@ use crate::grid::words::Tone;
 use crate::grid::{TableLine, lock_columns, short_terminal, style, words};
 use crate::page::{DataSheets, LoadedRun, ReportContext};
 use crate::paint::{HEAD, MUTED, UNCLEAR, next_commands, paint};
-use crate::width::{two_columns_within, wrapped};
+use crate::width::{two_columns_within, wrapped, wrapped_with_units};
 use anstyle::Style;
 use fencepost_explore::grid::GridTable;
 use fencepost_job::JobAnswer;
@@ -199,10 +199,9 @@ fn line(text: &str, width: usize) -> String {
     indented("", text, width)
 }
 
-/// Wraps a paragraph. No line ends between a number and its unit.
+/// Wraps a paragraph.
 fn indented(indent: &str, text: &str, width: usize) -> String {
-    let joined = with_units_joined(text, "\0");
-    wrapped(indent, &format!("{indent}  "), &joined, width.min(MAX_TEXT)).replace('\0', " ")
+    wrapped_with_units(indent, &format!("{indent}  "), text, width.min(MAX_TEXT))
 }
 
 /// The command that tells the story of the worst failure; empty if nothing broke.
