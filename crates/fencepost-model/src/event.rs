@@ -287,6 +287,8 @@ pub enum EndReason {
     /// The lock was released at another node. This node missed the release, but received a value written
     /// after it.
     ReleasedElsewhere,
+    /// The lease has run out at the node that granted it first. This node had joined that grant later.
+    ExpiredElsewhere,
 }
 
 /// Events that servers report about their data stores.

@@ -3,7 +3,7 @@
 use super::QuorumSettings;
 use crate::stores::{ReportedRow, gone, granted, locks_of};
 use fencepost_model::{
-    EndReason, LockId, Mode, NodeId, OpTag, Roster, RowChange, Span, StoreEvent, StoreValue,
+    EndReason, LockId, Mode, NodeId, OpTag, Roster, RowChange, Span, StoreEvent, StoreValue, Wall,
 };
 use fencepost_sim::{Projection, TenureChange, WallClocks};
 use std::collections::VecDeque;
@@ -15,6 +15,9 @@ const HISTORY_LIMIT: usize = 256;
 /// Derives grants from the register values that Paxos nodes accept. A node grants a full lease, on its own
 /// clock, when it accepts a value from the client that first proposed it. If another client proposes the same
 /// value again, the lease is not extended.
+///
+/// A contender can begin to time a version as soon as one node has it. So the nodes that accept it later are bound only
+/// until the lease of the first has run out.
 pub(super) struct QuorumProjection {
     locks: Vec<TrackedLock>,
 }
@@ -43,6 +46,31 @@ struct Held {
     content: StoreValue,
     creator: OpTag,
     number: u64,
+    /// `None` if the node has only copied the value.
+    lease: Option<NodeLease>,
+}
+
+/// The first acceptance of a version, with the time on that node's clock.
+#[derive(Clone, Copy)]
+struct FirstAcceptance {
+    node: NodeId,
+    at: Wall,
+}
+
+/// The lease that a node has granted last.
+#[derive(Clone, Copy)]
+struct NodeLease {
+    first: FirstAcceptance,
+    /// When this node accepted the version, on the clock of the first.
+    joined: Wall,
+}
+
+impl NodeLease {
+    /// Whether the lease is over at the first node, but not yet at this one.
+    fn is_over_elsewhere(self, ttl: Span, wall: &WallClocks<'_>) -> bool {
+        let one_lease_ago = wall(self.first.node).0.saturating_sub_unsigned(ttl.0);
+        (self.first.at.0..self.joined.0).contains(&one_lease_ago)
+    }
 }
 
 /// A register value, and the acquire that first proposed it.
@@ -52,6 +80,7 @@ struct KnownContent {
     /// The newest accepted version number with this value, and the nodes that accepted it.
     number: u64,
     accepted_by: Vec<NodeId>,
+    first: FirstAcceptance,
     /// The newest version number with this value that a majority accepted; `None` if no majority ever did.
     chosen: Option<u64>,
     /// The number of the version that released the lock; `None` if it was not released.
@@ -74,13 +103,13 @@ impl QuorumProjection {
 }
 
 impl Projection for QuorumProjection {
-    fn project(&mut self, event: &StoreEvent, _wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
+    fn project(&mut self, event: &StoreEvent, wall: &WallClocks<'_>, changes: &mut Vec<TenureChange>) {
         let Some(row) = ReportedRow::of(event) else { return };
         for watched in &mut self.locks {
             if *watched.number_key == *row.key {
                 watched.number_changed(row.node, row.change);
             } else if *watched.key == *row.key {
-                watched.content_changed(row, changes);
+                watched.content_changed(row, wall, changes);
             }
         }
     }
@@ -115,18 +144,23 @@ impl TrackedLock {
         }
     }
 
-    fn content_changed(&mut self, row: ReportedRow<'_>, changes: &mut Vec<TenureChange>) {
+    fn content_changed(
+        &mut self,
+        row: ReportedRow<'_>,
+        wall: &WallClocks<'_>,
+        changes: &mut Vec<TenureChange>,
+    ) {
         let ReportedRow { node, change, by, .. } = row;
         let at = self.at(node);
         let (number, is_new) = (at.number, std::mem::take(&mut at.is_new));
         match change {
             RowChange::Created { value, .. } | RowChange::Changed { value, .. } => {
-                self.accepted(row, value, changes);
+                self.accepted(row, value, wall, changes);
             }
             RowChange::Removed { reason: EndReason::Deleted } => {
                 self.released(number, by);
                 let left = self.at(node).holds.take();
-                changes.extend(left.map(|held| self.replaced(node, held, number, by)));
+                changes.extend(left.map(|held| self.replaced(node, held, number, by, wall)));
             }
             RowChange::Removed { reason } => {
                 let left = self.at(node).holds.take();
@@ -138,19 +172,25 @@ impl TrackedLock {
     }
 
     /// Handles a node's report that it accepted a non-empty version.
-    fn accepted(&mut self, row: ReportedRow<'_>, content: StoreValue, changes: &mut Vec<TenureChange>) {
+    fn accepted(
+        &mut self,
+        row: ReportedRow<'_>,
+        content: StoreValue,
+        wall: &WallClocks<'_>,
+        changes: &mut Vec<TenureChange>,
+    ) {
         let (node, by, number) = (row.node, row.by, self.at(row.node).number);
         let Some(creator) = self.creator_of(content).or(by) else { return };
         let by_creator = by == Some(creator);
         let extends = by_creator && !self.is_chosen(number, content);
-        if by_creator {
-            self.note_accepted(node, number, content, creator);
-        }
+        let first = by_creator.then(|| self.note_accepted(node, number, content, creator, wall));
         let before = self.at(node).holds;
         let is_unchanged = before.is_some_and(|held| held.content == content);
-        self.at(node).holds = Some(Held { content, creator, number });
+        let new_lease = first.filter(|_| extends).map(|first| NodeLease { first, joined: wall(first.node) });
+        let old_lease = before.filter(|_| is_unchanged).and_then(|held| held.lease);
+        self.at(node).holds = Some(Held { content, creator, number, lease: new_lease.or(old_lease) });
         if let Some(held) = before.filter(|held| held.content != content) {
-            changes.push(self.replaced(node, held, number, by));
+            changes.push(self.replaced(node, held, number, by, wall));
         }
         let promised = Some(if extends { self.promised } else { Span::ZERO });
         match is_unchanged {
@@ -170,7 +210,16 @@ impl TrackedLock {
         self.known.iter().any(|known| known.content == content && known.chosen == Some(number))
     }
 
-    fn note_accepted(&mut self, node: NodeId, number: u64, content: StoreValue, creator: OpTag) {
+    /// Returns the first acceptance of this version, as far as it is remembered.
+    fn note_accepted(
+        &mut self,
+        node: NodeId,
+        number: u64,
+        content: StoreValue,
+        creator: OpTag,
+        wall: &WallClocks<'_>,
+    ) -> FirstAcceptance {
+        let this = FirstAcceptance { node, at: wall(node) };
         if self.creator_of(content).is_none() {
             if self.known.len() == HISTORY_LIMIT {
                 self.known.pop_front();
@@ -180,14 +229,20 @@ impl TrackedLock {
                 creator,
                 number,
                 accepted_by: Vec::new(),
+                first: this,
                 chosen: None,
                 released_by: None,
             });
         }
         let majority = self.majority;
-        let Some(known) = self.known.iter_mut().rev().find(|known| known.content == content) else { return };
+        let known = self
+            .known
+            .iter_mut()
+            .rev()
+            .find(|known| known.content == content)
+            .expect("the value is known by now");
         if known.number < number {
-            (known.number, known.accepted_by) = (number, Vec::new());
+            (known.number, known.accepted_by, known.first) = (number, Vec::new(), this);
         }
         if known.number == number && !known.accepted_by.contains(&node) {
             known.accepted_by.push(node);
@@ -195,6 +250,7 @@ impl TrackedLock {
         if known.accepted_by.len() >= majority {
             known.chosen = Some(known.number);
         }
+        if known.number == number { known.first } else { this }
     }
 
     /// Handles a node's report that it accepted an empty version. This is a release only if the holder itself
@@ -206,12 +262,22 @@ impl TrackedLock {
 
     /// Returns the event that ends a node's grant, with the reason. The node has just replaced the holder's
     /// version, `held`, with version `number`.
-    fn replaced(&self, node: NodeId, held: Held, number: u64, by: Option<OpTag>) -> TenureChange {
+    fn replaced(
+        &self,
+        node: NodeId,
+        held: Held,
+        number: u64,
+        by: Option<OpTag>,
+        wall: &WallClocks<'_>,
+    ) -> TenureChange {
         let known = self.known.iter().rev().find(|known| known.content == held.content);
         let reason = match known {
             _ if by == Some(held.creator) => EndReason::Released,
             Some(known) if known.chosen.is_none() => EndReason::NeverPromised,
             Some(known) if known.released_by.is_some_and(|by| by <= number) => EndReason::ReleasedElsewhere,
+            Some(_) if held.lease.is_some_and(|it| it.is_over_elsewhere(self.promised, wall)) => {
+                EndReason::ExpiredElsewhere
+            }
             // Another client considered the lease over and replaced the holder's version, so this node's
             // grant ends as expired. If the holder had in fact renewed the lease, that client will not win a
             // majority.
@@ -226,16 +292,19 @@ impl TrackedLock {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use fencepost_model::{LockEntry, OwnerId, ProcessId, Settings, Wall};
+    use fencepost_model::{LockEntry, OwnerId, ProcessId, Settings};
 
     /// A test helper that feeds node events to the projection. Each register value is its owner's id.
-    struct Nodes(QuorumProjection);
+    struct Nodes {
+        projection: QuorumProjection,
+        now: Wall,
+    }
 
     impl Nodes {
         fn new() -> Nodes {
             let settings = QuorumSettings::of(&Settings::default());
             let roster = Roster { locks: vec![LockEntry { name: "orders".into() }], ..Roster::default() };
-            Nodes(QuorumProjection::new(&roster, &settings))
+            Nodes { projection: QuorumProjection::new(&roster, &settings), now: Wall(0) }
         }
 
         fn tell(&mut self, node: u32, by: u32, number: i64, change: RowChange) -> Vec<String> {
@@ -246,7 +315,7 @@ mod tests {
                 let tag = Some(tag(by));
                 let (node, key) = (ProcessId(node), Arc::from(key));
                 let event = StoreEvent::Row { node, key, change, tag, sent: None, primary: true };
-                self.0.project(&event, &|_| Wall(0), &mut changes);
+                self.projection.project(&event, &|_| self.now, &mut changes);
             }
             changes.iter().map(describe).collect()
         }
@@ -296,6 +365,22 @@ mod tests {
         assert_eq!(nodes.accepts(2, 7, 1, 8), ["2+7 copied"]);
         assert!(nodes.accepts(1, 7, 1, 8).is_empty(), "it has it already");
         assert_eq!(nodes.accepts(2, 7, 2, 7), ["2=7"], "the maker itself comes later");
+    }
+
+    #[test]
+    fn a_node_that_accepts_late_is_bound_until_the_lease_of_the_first_is_over() {
+        let ttl = QuorumSettings::of(&Settings::default()).ttl.0 as i64;
+        let taken_over_at = |time| {
+            let mut nodes = Nodes::new();
+            nodes.accepts(1, 7, 1, 7);
+            nodes.now = Wall(300);
+            nodes.accepts(2, 7, 1, 7);
+            nodes.now = Wall(time);
+            nodes.accepts(2, 8, 2, 8).remove(0)
+        };
+        assert_eq!(taken_over_at(ttl - 1), "2-7 Expired", "this is too early, and breaks the grant");
+        assert_eq!(taken_over_at(ttl), "2-7 ExpiredElsewhere");
+        assert_eq!(taken_over_at(ttl + 300), "2-7 Expired", "its own lease is over");
     }
 
     #[test]

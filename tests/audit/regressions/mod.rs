@@ -5,7 +5,7 @@
 use super::agreement;
 use super::answer::{self, Answer, Safe};
 use super::setting::{Column, Setting};
-use crate::support::{ROOT, env_number};
+use crate::support::{ROOT, TempProject, env_number};
 use fencepost_sweep::Harm;
 
 fn saved(name: &str) -> Setting {
@@ -167,6 +167,26 @@ fn the_search_finds_failures_that_need_a_quick_rival_or_an_odd_start() {
     );
     let is_small = answer("server-wakes-after-expiry").safe_up_to().is_some_and(|safe| safe < 4.6);
     assert!(is_small, "the server wakes just after the lease has ended");
+}
+
+/// A rival sees the holder's version on one node, and times it before slow links have brought it to a majority.
+#[test]
+#[ignore = "needs the gate"]
+fn quorum_is_not_blamed_for_a_grant_that_reaches_its_nodes_at_different_times() {
+    let project = TempProject::new();
+    let scenario = "format = 10
+        title = 'Split brain'
+        seeds = 3
+        length = '15s 580ms'
+        clients.count = 3
+        network.latency = { min = '5ms', mean = '10ms', max = '100ms' }
+        workload = { hold = { min = '553ms 500us', max = '3s 690ms' }, use = 'repeatable', obeys-deadline = false }
+        variant.quorum = { lock = 'paxos', settings = { nodes = 7, renew = '1s 500ms', ttl = '3s' } }
+        [[fault]]
+        at = { min = '1s 300ms', max = '6s 290ms' }
+        partition = { who = 'leader-side', shape = 'two-sides', hold = { min = '10ms', max = '16s' } }";
+    project.write("split.toml", scenario);
+    project.run("run split.toml --grid --ask --no-store").expect(0, &["quorum    no harm"]);
 }
 
 /// The holder in a plan of format 3 backs off like its eight rivals, and loses its lease without a fault.

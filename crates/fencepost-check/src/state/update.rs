@@ -175,7 +175,10 @@ impl LockState {
                 let (rightful, by) = (self.rules.is_rightful(reason), self.operation_behind(node));
                 if let Some(known) = self.tenure_mut(tenure) {
                     known.promises.note_change(node, roles);
-                    known.was_removed |= !matches!(reason, EndReason::Expired | EndReason::SessionEnded);
+                    known.was_removed |= !matches!(
+                        reason,
+                        EndReason::Expired | EndReason::ExpiredElsewhere | EndReason::SessionEnded
+                    );
                     let was_owed = known.promises.is_owed_by(node, roles);
                     if was_owed && !rightful {
                         known.note_early_drop(reason);

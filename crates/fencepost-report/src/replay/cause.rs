@@ -185,7 +185,10 @@ impl<'a> Conflict<'a> {
                 EndReason::Released if self.is_overlap() => {
                     format!("A request of {holder} itself removed the lock on {nodes}.")
                 }
-                EndReason::Released | EndReason::ReleasedElsewhere | EndReason::NeverPromised => return None,
+                EndReason::Released
+                | EndReason::ReleasedElsewhere
+                | EndReason::ExpiredElsewhere
+                | EndReason::NeverPromised => return None,
             })
         };
         distinct(distinct(ends.iter().map(|(reason, _)| *reason)).into_iter().filter_map(sentence))

@@ -64,6 +64,7 @@ pub(super) fn end_word(reason: EndReason) -> &'static str {
         EndReason::RolledBack => "rolled back",
         EndReason::NeverPromised => "lost before reply",
         EndReason::ReleasedElsewhere => "released elsewhere",
+        EndReason::ExpiredElsewhere => "expired elsewhere",
     }
 }
 

@@ -142,6 +142,8 @@ impl Narrator<'_> {
             }
             // Skip the server's side of a release, because the owner's side is already described.
             TenureEvent::Gone { reason: EndReason::Released | EndReason::ReleasedElsewhere, .. } => None,
+            // The node that granted first tells of the end of the lease.
+            TenureEvent::Gone { reason: EndReason::ExpiredElsewhere, .. } => None,
             TenureEvent::Gone { tenure, reason: EndReason::Expired, node }
                 if self.ended_leases.contains(tenure)
                     || self
