@@ -6,7 +6,7 @@
 use super::Surveyor;
 use crate::tolerance::candidate::Candidate;
 use crate::tolerance::ends::{Class, JUST, exchange};
-use crate::tolerance::faults::duration;
+use crate::tolerance::faults::{duration, is_crash};
 use crate::tolerance::runner::Purpose;
 use crate::tolerance::starts::Actor;
 use crate::tolerance::strike::{by_involvement, strike};
@@ -68,7 +68,8 @@ impl Surveyor<'_, '_> {
     fn end_below_range(&mut self, AfterIdle { shortest, idle }: &AfterIdle) -> Result<(), String> {
         let fault = shortest.faults.last().expect("the search has placed a fault");
         let lasts = duration(&fault.what);
-        if lasts == Span::ZERO {
+        // Servers are never idle. A crash that begins sooner has an earlier failover, so it is not like a shorter one.
+        if lasts == Span::ZERO || is_crash(fault.what.kind()) {
             return Ok(());
         }
         self.runner.run(std::slice::from_ref(shortest), Purpose::Watch)?;
