@@ -68,8 +68,10 @@ impl Surveyor<'_, '_> {
     fn end_below_range(&mut self, AfterIdle { shortest, idle }: &AfterIdle) -> Result<(), String> {
         let fault = shortest.faults.last().expect("the search has placed a fault");
         let lasts = duration(&fault.what);
+        // A fault that is no longer than the messages of one call has no shorter ones that matter.
+        let is_brief = lasts <= exchange(&self.runner.stage.written);
         // Servers are never idle. A crash that begins sooner has an earlier failover, so it is not like a shorter one.
-        if lasts == Span::ZERO || is_crash(fault.what.kind()) {
+        if is_brief || is_crash(fault.what.kind()) {
             return Ok(());
         }
         self.runner.run(std::slice::from_ref(shortest), Purpose::Watch)?;
