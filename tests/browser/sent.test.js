@@ -83,7 +83,7 @@ for (const file of [`${MOVED}/index.html`, join(GALLERY, 'index.html')]) {
 
 /** Returns each lock's cells by the labels of their rows, from all pieces of the first table. */
 function cellsByLock(page) {
-  return page.locator('#locks table, table#locks').evaluateAll((tables) => {
+  return page.locator('table.short.locks').evaluateAll((tables) => {
     const locks = {};
     for (const table of tables) {
       const names = [...table.tHead.rows[0].cells].slice(1).map((cell) => cell.textContent);

@@ -21,7 +21,7 @@ async function pressUntil(page, key, pattern) {
 testPage('the keyboard leads from a lost update back to the split brain', 'split-brain.html', {}, async (page) => {
   const opening = await now(page);
   assert.match(opening, /✗ no-lost-update: /);
-  assert.deepEqual(await page.getByRole('rowheader').allInnerTexts(), 'redis-1 redis-2 sentinel-1 sentinel-2 sentinel-3 c1 c2 c3 probe resource'.split(' '));
+  assert.deepEqual(await page.getByRole('rowheader').allInnerTexts(), 'redis-1,redis-2,sentinel-1,sentinel-2,sentinel-3,c1,c2,other clients,resource'.split(','));
   await page.keyboard.press('ArrowLeft');
   assert.match(await now(page), /writes version \d+, also based on/);
   await page.keyboard.press('Tab');

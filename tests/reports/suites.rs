@@ -117,6 +117,18 @@ fn the_page_compares_shared_designs_and_lists_other_questions() {
 
 #[test]
 #[ignore = "needs the gate"]
+fn the_outage_of_a_suite_counts_a_server_that_is_down() {
+    let project = suite("");
+    replace(&project, CRASH, "kill = { who = 'holder' }", "kill = { who = 'server', restart-after = '5s' }");
+    project.run("run ours --grid --ask --html page.html").expect(0, &[]);
+    let page = project.read("page.html");
+    let (_, table) = page.split_once("<table class=\"short").unwrap();
+    let (of_cache, _) = table.split_once("spare").unwrap();
+    assert!(of_cache.contains(">5.") && !page.contains("leaves out faults"), "{of_cache}");
+}
+
+#[test]
+#[ignore = "needs the gate"]
 fn compare_reads_the_file_of_designs() {
     let project = suite("");
     replace(&project, DESIGNS, "lock = 'redlock'", "lock = 'redis'");

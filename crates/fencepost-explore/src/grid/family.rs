@@ -151,18 +151,25 @@ impl Column {
     pub fn is_aside(&self) -> bool {
         FaultFamily::of_job_scenario(&self.scenario.id).is_some_and(FaultFamily::is_aside)
     }
-
-    /// Whether this scenario counts for the longest outage of a lock. In a suite, every fault does. A job's scenarios keep
-    /// servers down for as long as it takes to do harm, so those would only show that time.
-    pub fn counts_for_outage(&self, lock: &GridLock) -> bool {
-        match lock.head.job {
-            Some(_) => !self.scenario.hits_servers && !is_on_request(&self.scenario.id) && !self.is_aside(),
-            None => !self.faults.is_empty(),
-        }
-    }
 }
 
 impl GridTable {
+    /// Whether the scenarios are those that `compare` writes for a job.
+    pub fn is_of_job(&self) -> bool {
+        self.columns.iter().any(|column| column.scenario.id.starts_with("job-"))
+    }
+
+    /// Whether a scenario counts for the longest outage of a lock. In a suite, every fault does. A job's scenarios keep
+    /// servers down for as long as it takes to do harm, so those would only show that time.
+    pub fn counts_for_outage(&self, column: &Column) -> bool {
+        match self.is_of_job() {
+            true => {
+                !column.scenario.hits_servers && !is_on_request(&column.scenario.id) && !column.is_aside()
+            }
+            false => !column.faults.is_empty(),
+        }
+    }
+
     /// The cells of a lock in one family, without those whose faults have no target.
     pub fn family<'a>(&'a self, lock: &'a GridLock, family: FaultFamily) -> Vec<(&'a Column, &'a Cell)> {
         let indexes = (0..self.columns.len()).filter(|index| FaultFamily::of_column(self, *index) == family);
@@ -174,7 +181,7 @@ impl GridTable {
     /// first.
     pub fn longest_outage<'a>(&'a self, lock: &'a GridLock) -> Option<(&'a Column, &'a Cell)> {
         let columns =
-            self.columns.iter().zip(&lock.cells).filter(|(column, _)| column.counts_for_outage(lock));
+            self.columns.iter().zip(&lock.cells).filter(|(column, _)| self.counts_for_outage(column));
         let mut cells = columns.filter_map(|(column, cell)| Some((column, cell.as_ref()?)));
         let longest = cells.clone().filter_map(|(_, cell)| cell.outage).max()?.to_string();
         cells.find(|(_, cell)| cell.outage.is_some_and(|it| it.to_string() == longest))

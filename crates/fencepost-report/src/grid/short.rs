@@ -139,7 +139,7 @@ impl<'a> ShortGrid<'a> {
         self.columns.retain(|(family, cells)| is_news(*family, cells));
         for (outage, lock) in self.outages.iter_mut().zip(&table.locks) {
             let mut at_clients =
-                table.columns.iter().zip(&lock.cells).filter(|(it, _)| it.counts_for_outage(lock));
+                table.columns.iter().zip(&lock.cells).filter(|(it, _)| table.counts_for_outage(it));
             outage.take_if(|_| {
                 at_clients.any(|(_, cell)| cell.as_ref().is_some_and(|it| it.searched.is_none()))
             });

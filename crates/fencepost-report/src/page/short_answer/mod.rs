@@ -107,7 +107,7 @@ impl<'a> ShortAnswer<'a> {
             grid.show(&Vec::from_iter(job.rows.iter().map(|row| &row.two_holders[..])));
         }
         let parts = vec![Part::of(LIMITS, grid.causes()), Part::of(OTHER_HARMS, other_harms(&grid))];
-        let (keys, remarks, measured) = (keys(&grid, job), Vec::new(), Vec::new());
+        let (keys, remarks, measured) = (keys(table, &grid, job), Vec::new(), Vec::new());
         let question = job.map_or(QUESTION.to_owned(), assumed::question);
         let mut answer = ShortAnswer {
             table,
@@ -365,13 +365,12 @@ fn approximate_key(job: &JobAnswer) -> Option<String> {
 }
 
 /// The words of the short table that need a key.
-fn keys(grid: &ShortGrid<'_>, job: Option<&JobAnswer>) -> Vec<String> {
+fn keys(table: &GridTable, grid: &ShortGrid<'_>, job: Option<&JobAnswer>) -> Vec<String> {
     let mut keys = Vec::new();
     if grid.columns.iter().any(|(family, _)| *family == FaultFamily::LateWrite) {
         keys.push(late_write::key(job));
     }
-    let is_job = grid.locks.iter().any(|lock| lock.head.job.is_some());
-    let left_out = if is_job { " It leaves out faults of the servers." } else { "" };
+    let left_out = if table.is_of_job() { " It leaves out faults of the servers." } else { "" };
     keys.push(format!("Outage: {OUTAGE_MEANING}.{left_out}"));
     if grid.columns.iter().flat_map(|(_, cells)| cells).any(|cell| cell.text == AT_RISK) {
         keys.push(
