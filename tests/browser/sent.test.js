@@ -89,7 +89,7 @@ function cellsByLock(page) {
       const names = [...table.tHead.rows[0].cells].slice(1).map((cell) => cell.textContent);
       for (const row of table.querySelectorAll('tr:has(th[scope=row])')) {
         const label = row.cells[0].firstChild.textContent.trim();
-        names.forEach((name, column) => ((locks[name] ??= {})[label] = row.cells[column + 1].textContent));
+        names.forEach((name, column) => ((locks[name] ??= {})[label] = row.cells[column + 1].textContent.replaceAll('\u00a0', ' ')));
       }
     }
     return locks;
