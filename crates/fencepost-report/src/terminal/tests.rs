@@ -63,7 +63,7 @@ A holder pauses past its lease          lost updates       a fencing token
     assert!(text.ends_with("lost updates       UNEXPECTED\n"), "a cure that failed is not praised: {text}");
     rows[1].status = RowStatus::Deferred;
     let text = plain(&overview::line(Some(&texts()), &rows));
-    assert!(text.ends_with("lost updates   needs more runs\n"), "{text}");
+    assert!(text.ends_with("lost updates       needs more runs\n"), "{text}");
 }
 
 #[test]
