@@ -13,7 +13,7 @@ FOLDER = Path(__file__).resolve().parents[2] / "crates/fencepost-report/src/reci
 MARKER = "# printed from here\n"
 # Begins a further line of a statement under `# Once:`.
 CONTINUATION = "\n#       "
-MAX_STATEMENTS = 30
+MAX_STATEMENTS = 26
 # A terminal of 80 columns indents the code by two.
 MAX_COLUMNS = 78
 
