@@ -280,7 +280,7 @@ mod tests {
     #[test]
     fn each_fix_shows_its_own_code_with_its_conditions() {
         for (term, parts) in [
-            ("idempotency key", ["idempotency_key=", "call this again"]),
+            ("idempotency key", ["idempotency_key=", "has to keep a key"]),
             ("claim-first", ["\"claimed\"", "no open transaction"]),
             ("resumable-steps", ["INSERT INTO steps", "same `job_id`"]),
             ("version-check", ["def update_order(", "def lead("]),
